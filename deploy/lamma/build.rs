@@ -11,8 +11,10 @@ fn main() {
         return;
     }
     // A position-independent executable of this size has 47,000 addresses to correct at each start, all over its
-    // data: nearly a millisecond, and a planner's whole call takes two.
-    println!("cargo:rustc-link-arg-bin=lamma=-no-pie");
+    // data: nearly a millisecond. A build with Zenoh pays that, since it may face a network.
+    if env::var_os("CARGO_FEATURE_ZENOH").is_none() {
+        println!("cargo:rustc-link-arg-bin=lamma=-no-pie");
+    }
     // As a library to load, the unwinder takes a tenth of a millisecond of each start.
     if is("CARGO_CFG_TARGET_ENV", "gnu")
         && env::var_os("TARGET") == env::var_os("HOST")

@@ -9,7 +9,7 @@ use crate::thing::Thing;
 const SLACK_KG: f64 = 1e-9;
 
 /// The most robots that fit around one thing.
-pub const MAX_CREW: usize = 6;
+pub(crate) const MAX_CREW: usize = 6;
 
 /// The most crews for one thing. A large team of weak robots has more combinations than anybody can use; the
 /// strongest robots come first.

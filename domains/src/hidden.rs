@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Prior};
-use lamma_pddl::{Name, parse_condition};
+use lamma_pddl::{Assumption, Hidden, HiddenPredicate, Name, Prior, parse_condition};
 
 use crate::place;
 use crate::thing::Thing;

@@ -152,7 +152,7 @@ impl Kinds {
     }
 
     /// Whether things of the item type are usually found there (the tables of AI2-THOR and ALFRED alone).
-    pub fn usual(&self, receptacle: &str, item: &str) -> bool {
+    pub(crate) fn usual(&self, receptacle: &str, item: &str) -> bool {
         self.usual.get(receptacle).is_some_and(|list| list.contains(item))
     }
 
@@ -172,7 +172,7 @@ impl Kinds {
     }
 
     /// Whether the name is that of a type in a later state, which no scene starts with.
-    pub fn is_cut(&self, name: &str) -> bool {
+    pub(crate) fn is_cut(&self, name: &str) -> bool {
         SLICED.iter().any(|(cut, _)| *cut == name)
     }
 }
@@ -183,7 +183,7 @@ pub fn encloses(kind: &str) -> bool {
 }
 
 /// Whether agents may wash it although AI2-THOR does not call it dirtyable.
-pub fn washable(kind: &str) -> bool {
+pub(crate) fn washable(kind: &str) -> bool {
     WASHABLE.contains(&kind)
 }
 

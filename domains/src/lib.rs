@@ -17,7 +17,7 @@ pub mod error;
 mod facts;
 pub mod generate;
 pub mod goal;
-pub mod goal_error;
+mod goal_error;
 mod goal_fact;
 mod hidden;
 mod house_rules;
@@ -43,17 +43,12 @@ pub mod view;
 pub mod ways;
 pub mod world;
 
-/// For lamma's other crates.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::hidden::hidden;
-    pub use crate::ordinary::{allow_placements, is_allowed_beyond_table, is_unlisted_place};
-
-    /// The household's `world.toml`, with its tables `[on_request]` and `[restore]`.
-    pub const SETTINGS: &str = include_str!("../household/world.toml");
-}
+/// The household's `world.toml`, with its tables `[on_request]` and `[restore]`.
+pub const SETTINGS: &str = include_str!("../household/world.toml");
 
 pub use condition::{Goal, GoalFact, GoalGroup, Reached, condition};
 pub use error::HouseError;
 pub use goal_error::{GoalError, GoalProblem, GoalProblemKind};
+pub use hidden::hidden;
+pub use ordinary::{allow_placements, is_allowed_beyond_table, is_unlisted_place};
 pub use world::{WorldSetup, setup};

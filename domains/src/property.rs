@@ -61,9 +61,9 @@ const TABLE: [(&str, Property, &str); 11] = [
 ];
 
 /// The liquids there are.
-pub const LIQUIDS: [&str; 3] = ["water", "coffee", "wine"];
+pub(crate) const LIQUIDS: [&str; 3] = ["water", "coffee", "wine"];
 /// The temperatures there are.
-pub const TEMPERATURES: [&str; 3] = ["Hot", "Cold", "RoomTemp"];
+pub(crate) const TEMPERATURES: [&str; 3] = ["Hot", "Cold", "RoomTemp"];
 
 impl Property {
     /// All there are.
@@ -134,7 +134,7 @@ impl Property {
     }
 
     /// What is wrong with the value, if anything.
-    pub fn check_value(self, value: &PropertyValue) -> Result<(), String> {
+    pub(crate) fn check_value(self, value: &PropertyValue) -> Result<(), String> {
         let one_of = |words: &[&str], given: &str| {
             if words.contains(&given) {
                 Ok(())
@@ -194,7 +194,7 @@ impl Property {
 }
 
 /// What is wrong with properties given for a type, if anything.
-pub fn check_properties(kind: &str, is: &BTreeMap<String, PropertyValue>) -> Result<(), String> {
+pub(crate) fn check_properties(kind: &str, is: &BTreeMap<String, PropertyValue>) -> Result<(), String> {
     let of = Kinds::get().find(kind);
     for (name, value) in is {
         let property = Property::parse(name)?;

@@ -8,7 +8,7 @@ use crate::robots::{Member, Robot, SKILLS, catalogue, one_hand};
 use crate::{HouseError, nearest};
 
 /// The most robots that a number may ask for, as many as have ever been started together.
-pub const MAX_TEAM: usize = 4096;
+pub(crate) const MAX_TEAM: usize = 4096;
 
 /// `Pickup` for `PickupObject`.
 fn short(skill: &str) -> &str {

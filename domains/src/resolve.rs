@@ -18,7 +18,7 @@ pub(crate) struct Candidates<'a> {
 
 impl<'a> Candidates<'a> {
     /// Those for which the test holds, or the problem if none is left.
-    pub fn retain(
+    pub(crate) fn retain(
         mut self,
         test: impl Fn(&Thing) -> bool,
         problem: impl FnOnce(&Self) -> GoalProblem,

@@ -38,7 +38,7 @@ const TOGETHER: [(&str, &[&str]); 2] =
     [("PickupObject", &["SupportObject", "WithdrawHand", "PickupTogether"]), ("PutObject", &["PutTogether"])];
 
 /// The most hands a robot can have.
-pub const MAX_HANDS: u8 = 4;
+pub(crate) const MAX_HANDS: u8 = 4;
 
 /// A robot.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -67,7 +67,7 @@ impl Robot {
     }
 
     /// A robot that somebody described, with its skills spelt right, or what is wrong with it.
-    pub fn checked(mut self) -> Result<Robot, HouseError> {
+    pub(crate) fn checked(mut self) -> Result<Robot, HouseError> {
         for skill in &mut self.skills {
             if let Some(known) = SKILLS.into_iter().find(|known| nearest::same(known, skill)) {
                 *skill = known.to_string();

@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_protocol::message::Step;
 use lamma_tiers::{Tier, in_both_tiers};
 
 use crate::house::{COMPARED, House};
@@ -166,7 +167,7 @@ impl Both {
         let mut verdict = None;
         while let Some(output) = self.arbiter.poll_output() {
             match output {
-                Output::Publish(Topic::Ack(to), Message::Ack(ack))
+                Output::Publish(Topic::Ack(to), Message::Ack(_, ack))
                     if to == agent && (ack.epoch, ack.step) == (Epoch(self.epoch), step) =>
                 {
                     verdict = Some(ack.verdict);
@@ -181,16 +182,16 @@ impl Both {
         self.epoch += 1;
         self.lost.extend(lost);
         let lost = self.lost.clone();
-        self.say(Topic::Grant, Message::Grant(Grant { epoch: Epoch(self.epoch), lost }));
+        self.say(Topic::Grant, Message::from(Grant { epoch: Epoch(self.epoch), lost }));
     }
 
     /// The simulator's answer.
     fn ask(&mut self, agent: usize, words: &[&str]) -> Result<(), String> {
         let step = self.arbiter.progress()[agent];
         let act = Act { action: words[0].into(), args: words[1..].iter().map(ToString::to_string).collect() };
-        let request = Request { epoch: Epoch(self.epoch), step, act, gates: Vec::new() };
+        let request = Request::new(Epoch(self.epoch), step, Step::new(act, Vec::new()));
         let id = AgentId(agent as u16);
-        self.say(Topic::Request(id), Message::Request(request));
+        self.say(Topic::Request(id), Message::Request(id, request));
         let mut verdict = self.verdict(id, step);
         if verdict.is_none() {
             // It is held until the world has been still: something happens first.
@@ -203,7 +204,7 @@ impl Both {
             Some(Verdict::Refused(refusal)) => {
                 // What is refused stays refused within its epoch.
                 self.grant(Vec::new());
-                Err(refusal.reason)
+                Err(refusal.reason())
             }
             None => panic!("no answer to {words:?}"),
         }

@@ -3,7 +3,7 @@
 
 use std::sync::atomic::{AtomicBool, AtomicU64};
 
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_testbed::bugs::Bug;
 use lamma_testbed::faults::FaultPlan;
 use lamma_testbed::rng::Rng;

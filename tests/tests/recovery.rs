@@ -9,6 +9,7 @@ use lamma_domains::robots::find;
 use lamma_domains::world::{Rules, WorldSetup, setup_with};
 use lamma_pddl::Name;
 use lamma_protocol::journal::{read, write};
+use lamma_protocol::message::Step;
 use lamma_protocol::message::{Act, Grant, Message, Request};
 use lamma_protocol::{AgentId, Envelope, Epoch, Input, Machine, Output, Revision, StepIndex, Tick, Topic};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
@@ -52,12 +53,18 @@ fn a_simulator_comes_back_from_a_long_run() {
     let mut journal = (String::new(), 0);
     journal.1 = write(&mut journal.0, 0, head);
     let grant = Grant { epoch: Epoch(1), lost: Vec::new() };
-    tell(&mut arbiter, &mut journal, 1, Topic::Grant, Message::Grant(grant));
+    tell(&mut arbiter, &mut journal, 1, Topic::Grant, Message::from(grant));
     let places: Vec<_> = world.things.iter().filter(|thing| !thing.name.starts_with("Floor")).collect();
     for (step, thing) in (0..actions).zip(places.iter().cycle()) {
         let act = Act::new("GoToObject", ["robot1", &thing.name]);
-        let request = Request { epoch: Epoch(1), step: StepIndex(step as u32), act, gates: Vec::new() };
-        tell(&mut arbiter, &mut journal, step + 2, Topic::Request(AgentId(0)), Message::Request(request));
+        let request = Request::new(Epoch(1), StepIndex(step as u32), Step::new(act, Vec::new()));
+        tell(
+            &mut arbiter,
+            &mut journal,
+            step + 2,
+            Topic::Request(AgentId(0)),
+            Message::Request(AgentId(0), request),
+        );
         assert_eq!(arbiter.progress()[0], StepIndex(step as u32 + 1), "{}", thing.name);
     }
     let start = Instant::now();
@@ -69,9 +76,9 @@ fn a_simulator_comes_back_from_a_long_run() {
     let next = both.each_mut().map(|arbiter| {
         while arbiter.poll_output().is_some() {}
         let act = Act::new("GoToObject", ["robot1", &places[0].name]);
-        let request = Request { epoch: Epoch(1), step: StepIndex(actions as u32), act, gates: Vec::new() };
+        let request = Request::new(Epoch(1), StepIndex(actions as u32), Step::new(act, Vec::new()));
         let revision = Revision { incarnation: 1, number: 1 };
-        let message = Envelope { revision, message: Message::Request(request) };
+        let message = Envelope { revision, message: Message::Request(AgentId(0), request) };
         arbiter.handle(Tick(u64::MAX / 2), Input::Message(Topic::Request(AgentId(0)), message));
         let outputs = std::iter::from_fn(|| arbiter.poll_output());
         let shown =

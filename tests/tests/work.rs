@@ -7,11 +7,11 @@
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::collections::BTreeMap;
 
-use lamma_coordinator::standing::internal::tally::{self, Tally};
-use lamma_coordinator::standing::{Request, State};
-use lamma_testbed::internal::{Setup, VirtualTeam};
+use lamma_machine::machine::tally::{self, Tally};
+use lamma_standing::{Request, State};
 use lamma_testbed::rng::Rng;
-use lamma_world::internal::traffic_texts;
+use lamma_testbed::{Setup, VirtualTeam};
+use lamma_world::traffic_texts;
 
 const STEP_MS: u64 = 100;
 /// Each tote goes so many random lanes, so that an order has as many steps on a large map as on a small one.

@@ -2,9 +2,8 @@
 //! versions of the world state) and the arbiter's answers, and takes out the requests to send. A step is
 //! requested when its gates (precedence constraints) are open; a robot with an executor may ask ahead.
 
-use lamma_protocol::internal::{Ack, Cause, Interest, Refusal, Request, Step, Verdict};
-use lamma_protocol::message::{Act, Gate};
-use lamma_protocol::{AgentId, Awaits, Epoch, Frame, StepIndex};
+use lamma_protocol::message::{Ack, Act, Cause, Gate, Refusal, Request, Step, Verdict};
+use lamma_protocol::{AgentId, Awaits, Epoch, Frame, Interest, StepIndex};
 
 /// The steps of one epoch and how far they are.
 #[derive(Clone, Debug)]
@@ -42,7 +41,7 @@ impl Execution {
 
     /// Adds `steps`, which begin at the index `first`. Earlier steps that it lacks are done. True if any step
     /// is new.
-    pub fn extend(&mut self, first: usize, steps: Vec<Step>) -> bool {
+    pub(crate) fn extend(&mut self, first: usize, steps: Vec<Step>) -> bool {
         let known = self.end();
         if first > known {
             self.first = first;
@@ -82,7 +81,7 @@ impl Execution {
         self.rejected.as_ref().is_some_and(|rejected| rejected.step <= index)
     }
 
-    pub fn epoch(&self) -> Epoch {
+    pub(crate) fn epoch(&self) -> Epoch {
         self.epoch
     }
 
@@ -90,7 +89,7 @@ impl Execution {
         self.done
     }
 
-    pub fn refused(&self) -> Option<&Refusal> {
+    pub(crate) fn refused(&self) -> Option<&Refusal> {
         self.refused.as_ref()
     }
 
@@ -126,7 +125,7 @@ impl Execution {
 
     /// The frame for which the robot must be woken. While a request is unanswered and the next step has a
     /// closed gate, it sleeps until that gate opens: the answer is of no use before then.
-    pub fn awaits(&self) -> Awaits {
+    pub(crate) fn awaits(&self) -> Awaits {
         match self.closed {
             _ if self.finished() || self.refused.is_some() => Awaits::NoFrame,
             Some(gate) => Awaits::Opening(gate),
@@ -138,7 +137,7 @@ impl Execution {
     }
 
     /// All that must be done before the robot has something new to request or report.
-    pub fn interest(&self) -> Interest {
+    pub(crate) fn interest(&self) -> Interest {
         if self.finished() || self.refused.is_some() {
             return Interest::default();
         }
@@ -153,14 +152,14 @@ impl Execution {
     }
 
     /// The request that is waiting for an answer, to be sent again.
-    pub fn pending(&self) -> Option<Request> {
+    pub(crate) fn pending(&self) -> Option<Request> {
         let asked = self.asked.filter(|asked| *asked == self.done && self.refused.is_none())?;
         self.step(asked).map(|step| self.request(step))
     }
 
     /// The request for a step, made early: the executor's attempt at the previous step is not settled yet. The arbiter
     /// holds the request until the step's gates are open.
-    pub fn request_at(&self, index: StepIndex) -> Option<Request> {
+    pub(crate) fn request_at(&self, index: StepIndex) -> Option<Request> {
         let step = self.step(index).filter(|_| self.refused.is_none() && !self.is_rejected(index))?;
         Some(Request { step: index, ..self.request(step) })
     }

@@ -21,12 +21,6 @@ pub mod executor;
 mod machine;
 mod planning;
 
-pub use lamma_bidding::Bidder;
+pub use lamma_bidding::{Bidder, Terms, bid_with};
 pub use machine::{Robot, RobotConfig};
 pub use planning::{RobotDone, RobotJob};
-
-/// Shared among lamma's crates, and no interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use lamma_bidding::internal::{actor_of, bid_with};
-}

@@ -11,15 +11,14 @@ use std::sync::Arc;
 use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
 use lamma_pddl::multi_agent::own_name;
-use lamma_protocol::internal::{
-    Ack, Directive, Entry, Input, Interest, Order, Output, PackageReport, Payload, Report, Request, Step,
-    released_methods,
+use lamma_protocol::message::{
+    Ack, Act, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
 };
-use lamma_protocol::message::{Act, Package, PlanResult, Share};
-use lamma_protocol::record::Ordered;
+use lamma_protocol::record::{Entry, Ordered};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{
-    AgentId, Awaits, Epoch, Frame, JobId, Machine, PackageId, Repeat, Revision, StepIndex, Tick,
+    AgentId, Awaits, Epoch, Frame, Input, Interest, JobId, Machine, Message, Output, PackageId, Repeat,
+    Revision, StepIndex, Tick,
 };
 
 use crate::execute::Execution;
@@ -109,21 +108,18 @@ impl Robot {
 
     /// Makes it ignore steps of other robots. Its process may outlive its removal by a moment, and its executor must not
     /// get the steps of the robot that has taken its place.
-    #[doc(hidden)]
     #[must_use]
     pub fn only_as(self, name: &str) -> Self {
         Robot { name: Some(Name::new(name)), ..self }
     }
 
     /// Makes it refuse each step that is no action of its own domain, whoever has planned it.
-    #[doc(hidden)]
     #[must_use]
     pub fn checking_steps(self, checks_steps: bool) -> Self {
         Robot { checks_steps, ..self }
     }
 
     /// Makes the robot repeat its messages at most once in `repeat_ms` milliseconds.
-    #[doc(hidden)]
     #[must_use]
     pub fn repeating_after(self, repeat_ms: u64) -> Self {
         Robot { repeat_ms, ..self }
@@ -131,14 +127,12 @@ impl Robot {
 
     /// Makes the robot keep no frame, since a frame grows with the team. The event loop must then deliver the
     /// newest frame whenever the robot gets steps.
-    #[doc(hidden)]
     #[must_use]
     pub fn keeping_no_frame(self) -> Self {
         Robot { seen: None, ..self }
     }
 
     /// A new robot with this one's settings, in another place of the roster. The two share one copy of their domain.
-    #[doc(hidden)]
     #[must_use]
     pub fn twin(&self, id: AgentId) -> Self {
         let Robot { checks_steps, repeat_ms, .. } = *self;
@@ -146,7 +140,6 @@ impl Robot {
     }
 
     /// Whether its domain could be read.
-    #[doc(hidden)]
     pub fn has_domain(&self) -> bool {
         self.config.domain.is_ok()
     }
@@ -304,7 +297,6 @@ impl Robot {
 
     fn planned(&mut self, job: JobId, done: RobotDone) {
         if self.jobs.remove(&job).is_some() {
-            let done = PackageReport::from(done);
             let (steps, why) = match &done.answer.result {
                 PlanResult::Found(acts) => (Some(acts.len() as u32), None),
                 PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
@@ -333,7 +325,7 @@ impl Robot {
                 self.note_news();
             }
             self.write(Entry::Requested { epoch: request.epoch.0, step: request.step.0 + 1 });
-            self.outputs.push_back(Payload::Request(self.config.id, request).publish());
+            self.outputs.push_back(Message::Request(self.config.id, request).publish());
         }
         if self.finished() {
             self.keep(frame);
@@ -381,7 +373,7 @@ impl Robot {
             broken: self.config.domain.as_ref().err().cloned(),
             share: self.config.share.clone().filter(|_| self.epoch == Epoch(0)),
         };
-        self.outputs.push_back(Payload::Report(self.config.id, report).publish());
+        self.outputs.push_back(Message::Report(self.config.id, report).publish());
     }
 
     fn repeat(&mut self) {
@@ -391,7 +383,7 @@ impl Robot {
         self.quiet_until = self.now.after_ms(self.repeat_ms);
         self.say_report();
         if let Some(request) = self.pending() {
-            self.outputs.push_back(Payload::Request(self.config.id, request).publish());
+            self.outputs.push_back(Message::Request(self.config.id, request).publish());
         }
     }
 }
@@ -413,23 +405,20 @@ fn objection(domain: &Domain, act: &Act) -> Option<String> {
 impl Machine for Robot {
     type Job = RobotJob;
     type Done = RobotDone;
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, RobotDone>) {
+    fn handle(&mut self, now: Tick, input: Input<'_, RobotDone>) {
         if matches!(self.phase, Phase::Left) {
             return;
         }
         self.now = now;
         match input {
-            Input::Message(_, packet) => match packet.payload {
-                Payload::Directive(_, directive) => self.directive(packet.revision, directive),
-                Payload::Ack(_, ack) => self.ack(packet.revision, &ack),
-                Payload::Stop(_) => {
+            Input::Message(_, envelope) => match envelope.message {
+                Message::Directive(_, directive) => self.directive(envelope.revision, directive),
+                Message::Ack(_, ack) => self.ack(envelope.revision, &ack),
+                Message::Stop(_) => {
                     self.leave();
                 }
                 // Who is lost is the coordinator's affair.
-                Payload::Liveness(_) => {}
+                Message::Liveness(_) => {}
                 _ => self
                     .outputs
                     .push_back(Output::Log("received a message that is not meant for a robot".into())),
@@ -442,7 +431,7 @@ impl Machine for Robot {
         }
     }
 
-    fn poll_typed(&mut self) -> Option<Output<RobotJob>> {
+    fn poll_output(&mut self) -> Option<Output<RobotJob>> {
         self.outputs.pop_front()
     }
 
@@ -511,7 +500,7 @@ mod tests {
     fn steps_that_are_done_are_forgotten() {
         let step = || vec![Step::new(Act::new("go", ["a"]), Vec::new())];
         let mut execution = Execution::new(AgentId(0), Epoch(1), 0, step());
-        let verdict = lamma_protocol::internal::Verdict::Applied { version: 1 };
+        let verdict = lamma_protocol::message::Verdict::Applied { version: 1 };
         assert!(execution.answer(&Ack { epoch: Epoch(1), step: StepIndex(0), verdict }));
         assert!(execution.extend(0, [step(), step()].concat()));
         assert_eq!([0, 1].map(|index| execution.request_at(StepIndex(index)).is_some()), [false, true]);

@@ -29,7 +29,7 @@ impl RobotJob {
 
     /// The same with a bidder that keeps its grounded tasks from job to job.
     pub fn run_with(self, bidder: &mut Bidder, cancel: &AtomicBool) -> RobotDone {
-        let result = bidder.bid(&self.domain, &self.package.problem, self.expansions, cancel);
-        PackageReport { id: self.package.id, result, elapsed_us: 0 }
+        let answer = bidder.bid(&self.domain, &self.package.call, self.expansions, None, cancel);
+        PackageReport { id: self.package.id, answer, elapsed_us: 0 }
     }
 }

@@ -29,6 +29,7 @@ mod requests;
 mod schedule;
 mod snapshot;
 mod steps;
+mod stored;
 mod suspension;
 mod waits;
 mod wall_clock;
@@ -37,20 +38,18 @@ mod withdrawal;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::OnceLock;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
-use lamma_pddl::internal::Tracked;
-use lamma_planner::GroundAct;
-use lamma_planner::internal::Snapshot;
+use lamma_pddl::{Name, Tracked};
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::internal::{
-    Entry, Input, ObjectChanges, Output, Payload, Readiness, Refusal, Stage, released_methods,
-};
-use lamma_protocol::message::Grant;
+use lamma_planner::{GroundAct, Snapshot};
+use lamma_protocol::message::{Grant, ObjectChanges, Refusal};
+use lamma_protocol::record::Entry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Epoch, Machine, Revision, StepIndex, Tick};
+use lamma_protocol::{
+    AgentId, Epoch, Input, Machine, Message, Output, Readiness, Revision, Stage, StepIndex, Tick,
+};
 use lamma_roles::Roles;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -426,28 +425,25 @@ impl Arbiter {
 impl Machine for Arbiter {
     type Job = ();
     type Done = ();
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, ()>) {
+    fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
         self.set_now(now);
         let version = self.version;
         let is_timeout = matches!(input, Input::Timeout);
         self.follow_wall_clock();
         match input {
-            Input::Message(topic, packet) => match packet.payload {
-                Payload::Control { grant, carry_over, inputs } => {
-                    self.control(packet.revision, grant, carry_over, inputs);
+            Input::Message(topic, envelope) => match envelope.message {
+                Message::Control { grant, carry_over, inputs } => {
+                    self.control(envelope.revision, grant, carry_over, inputs);
                 }
-                Payload::Request(agent, step) => self.request(agent, packet.revision, None, Some(step)),
-                Payload::ExecutorReport { agent, report, step, after, readiness } => {
-                    self.request(agent, packet.revision, Some(FromLink { report, after, readiness }), step);
+                Message::Request(agent, step) => self.request(agent, envelope.revision, None, Some(step)),
+                Message::ExecutorReport { agent, report, step, after, readiness } => {
+                    self.request(agent, envelope.revision, Some(FromLink { report, after, readiness }), step);
                 }
-                Payload::Stop(_) => {
+                Message::Stop(_) => {
                     self.write(self.start.tell_end(&self.state));
                     self.outputs.push_back(Output::Finish);
                 }
-                Payload::Liveness(_) => {}
+                Message::Liveness(_) => {}
                 _ => self.outputs.push_back(Output::Log(format!("ignoring a message on {topic}"))),
             },
             Input::Timeout => {
@@ -474,7 +470,7 @@ impl Machine for Arbiter {
         }
     }
 
-    fn poll_typed(&mut self) -> Option<Output<()>> {
+    fn poll_output(&mut self) -> Option<Output<()>> {
         self.outputs.pop_front()
     }
 

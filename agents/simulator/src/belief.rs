@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::{Hidden, marker};
-use lamma_pddl::parse_ground_atom;
+use lamma_pddl::{Hidden, marker, parse_ground_atom};
 use lamma_planner::interpreter::Change;
 use serde::{Deserialize, Serialize};
 
@@ -63,21 +62,21 @@ impl Belief {
         Belief { hidden, ..Belief::default() }
     }
 
-    pub fn unknown(&self) -> &BTreeSet<GroundAtom> {
+    pub(crate) fn unknown(&self) -> &BTreeSet<GroundAtom> {
         &self.unknown
     }
 
-    pub fn believes(&self, fact: &GroundAtom) -> bool {
+    pub(crate) fn believes(&self, fact: &GroundAtom) -> bool {
         self.believed.contains(fact)
     }
 
     /// The believed facts and the markers of the unknown ones.
-    pub fn published(&self) -> impl Iterator<Item = GroundAtom> {
+    pub(crate) fn published(&self) -> impl Iterator<Item = GroundAtom> {
         self.believed.iter().cloned().chain(self.unknown.iter().map(marker))
     }
 
     /// The groups that have no candidate left.
-    pub fn not_found(&self) -> impl Iterator<Item = &GroundAtom> {
+    pub(crate) fn not_found(&self) -> impl Iterator<Item = &GroundAtom> {
         self.searches.iter().filter(|(_, candidates)| candidates.is_empty()).map(|(group, _)| group)
     }
 
@@ -87,7 +86,7 @@ impl Belief {
     }
 
     /// Makes a group unknown. Its candidates are in order of likelihood.
-    pub fn search(&mut self, group: GroundAtom, candidates: Vec<GroundAtom>) {
+    pub(crate) fn search(&mut self, group: GroundAtom, candidates: Vec<GroundAtom>) {
         self.settle(&group, None);
         // The last candidate is known to be the one.
         let is_unknown = candidates.len() > 1;
@@ -99,7 +98,7 @@ impl Belief {
     }
 
     /// Takes the value of a fact as known. Gives its group if that has lost the value which the team had seen.
-    pub fn learn(&mut self, fact: &GroundAtom, holds: bool) -> Option<GroundAtom> {
+    pub(crate) fn learn(&mut self, fact: &GroundAtom, holds: bool) -> Option<GroundAtom> {
         let Some(group) = self.hidden.group(fact) else {
             self.set(fact, Stance { is_believed: holds, is_unknown: false });
             return None;
@@ -119,7 +118,7 @@ impl Belief {
     }
 
     /// A fact has held, and is known to have ended. So no other of its group holds.
-    pub fn learn_end(&mut self, fact: &GroundAtom) {
+    pub(crate) fn learn_end(&mut self, fact: &GroundAtom) {
         match self.hidden.group(fact) {
             Some(group) => self.settle(&group, None),
             None => drop(self.learn(fact, false)),
@@ -139,7 +138,7 @@ impl Belief {
     }
 
     /// Forgets the facts and groups about objects that are gone.
-    pub fn retain(&mut self, exists: impl Fn(&GroundAtom) -> bool) {
+    pub(crate) fn retain(&mut self, exists: impl Fn(&GroundAtom) -> bool) {
         let gone = Vec::from_iter(self.believed.union(&self.unknown).filter(|fact| !exists(fact)).cloned());
         for fact in &gone {
             self.learn(fact, false);
@@ -169,7 +168,7 @@ impl Belief {
     }
 
     /// What has changed since the last call.
-    pub fn take_news(&mut self) -> News {
+    pub(crate) fn take_news(&mut self) -> News {
         let mut news = News::default();
         for (fact, before) in std::mem::take(&mut self.touched) {
             let now = self.stance(&fact);
@@ -184,7 +183,7 @@ impl Belief {
         news
     }
 
-    pub fn stored(&self) -> StoredBelief {
+    pub(crate) fn stored(&self) -> StoredBelief {
         let search = |(group, candidates): (&GroundAtom, &Vec<GroundAtom>)| {
             let words = [&group.predicate].into_iter().chain(&group.args).map(ToString::to_string);
             (words.collect(), candidates.iter().map(ToString::to_string).collect())
@@ -230,7 +229,7 @@ pub(crate) fn parse_all(texts: &[String]) -> Result<Vec<GroundAtom>, String> {
 #[cfg(test)]
 mod tests {
     use lamma_pddl::ast::{Condition, TypedName};
-    use lamma_pddl::internal::{Assumption, HiddenPredicate, Prior};
+    use lamma_pddl::{Assumption, HiddenPredicate, Prior};
 
     use super::*;
 

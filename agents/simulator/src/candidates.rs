@@ -1,8 +1,7 @@
 //! The facts of a hidden predicate that may hold, as far as the team can tell.
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term, TypedName};
-use lamma_pddl::internal::{HiddenPredicate, Prior};
+use lamma_pddl::{HiddenPredicate, Name, Prior};
 use lamma_planner::interpreter::{Interpreter, WorldState};
 use lamma_structure::actions::conjuncts;
 use lamma_structure::fillers;
@@ -75,8 +74,7 @@ fn product(params: &[TypedName], interpreter: &Interpreter) -> Vec<Vec<Name>> {
 #[cfg(test)]
 mod tests {
     use lamma_pddl::ast::FunctionTerm;
-    use lamma_pddl::internal::Assumption;
-    use lamma_pddl::{Source, parse_condition, parse_domain};
+    use lamma_pddl::{Assumption, Source, parse_condition, parse_domain};
 
     use super::*;
 

@@ -51,7 +51,7 @@ impl LogicalClock {
         self.last = self.last.max(end);
     }
 
-    pub fn grow(&mut self, agents: usize) {
+    pub(crate) fn grow(&mut self, agents: usize) {
         self.ends.resize(agents, Vec::new());
     }
 
@@ -60,12 +60,12 @@ impl LogicalClock {
         self.base = self.base.max(time);
     }
 
-    pub fn new_epoch(&mut self) {
+    pub(crate) fn new_epoch(&mut self) {
         self.new_epoch_at(self.last);
     }
 
     /// Begins an epoch at a time at which steps may still be running.
-    pub fn new_epoch_at(&mut self, time: f64) {
+    pub(crate) fn new_epoch_at(&mut self, time: f64) {
         self.wait_until(time);
         self.ends.iter_mut().for_each(Vec::clear);
     }
@@ -84,7 +84,7 @@ impl LogicalClock {
     }
 
     /// Takes up what was remembered.
-    pub fn remember(&mut self, memory: ClockMemory) {
+    pub(crate) fn remember(&mut self, memory: ClockMemory) {
         (self.base, self.last) = (f64::from_bits(memory.base), f64::from_bits(memory.last));
         let ends = memory.ends.into_iter().map(|(gone, tail)| {
             let tail = tail.into_iter().map(f64::from_bits);

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Domain, Init, TypedName};
-use lamma_pddl::internal::{Formula, Hidden};
-use lamma_pddl::{Name, Timing};
+use lamma_pddl::{Formula, Hidden, Name, Timing};
 use lamma_planner::Travel;
 use lamma_protocol::AgentId;
 
@@ -67,27 +66,27 @@ pub struct Site {
     pub executor_for_all: bool,
 }
 
-/// Lets objects come and go.
-pub fn with_site(options: WorldOptions, site: Site) -> WorldOptions {
-    WorldOptions { site: Some(site), ..options }
-}
-
-/// Lets the arbiter watch the constraints and preferences of the task.
-pub fn with_constraints(options: WorldOptions, constraints: Vec<Formula>) -> WorldOptions {
-    WorldOptions { constraints, ..options }
-}
-
-/// Keeps the truth about hidden predicates from the team.
-pub fn with_hidden(options: WorldOptions, hidden: Hidden) -> WorldOptions {
-    WorldOptions { hidden, ..options }
-}
-
-/// Lets timed literals follow the wall clock, if there are executors.
-pub fn with_time_unit(options: WorldOptions, unit: Duration) -> WorldOptions {
-    WorldOptions { time_unit_us: u64::try_from(unit.as_micros().max(1)).ok(), ..options }
-}
-
 impl WorldOptions {
+    /// Lets objects come and go.
+    pub fn with_site(self, site: Site) -> Self {
+        WorldOptions { site: Some(site), ..self }
+    }
+
+    /// Lets the arbiter watch the constraints and preferences of the task.
+    pub fn with_constraints(self, constraints: Vec<Formula>) -> Self {
+        WorldOptions { constraints, ..self }
+    }
+
+    /// Keeps the truth about hidden predicates from the team.
+    pub fn with_hidden(self, hidden: Hidden) -> Self {
+        WorldOptions { hidden, ..self }
+    }
+
+    /// Lets timed literals follow the wall clock, if there are executors.
+    pub fn with_time_unit(self, unit: Duration) -> Self {
+        WorldOptions { time_unit_us: u64::try_from(unit.as_micros().max(1)).ok(), ..self }
+    }
+
     /// The durative actions and timed literals that belong to the flat domain.
     pub fn with_timing(self, timing: Timing) -> Self {
         WorldOptions { timing, ..self }

@@ -4,14 +4,15 @@
 
 use lamma_pddl::{Name, Source, parse_domain, parse_problem};
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::internal::{Input, Object, OperatorInput, Output, Packet, Payload, Request, Step};
-use lamma_protocol::message::Grant;
+use lamma_protocol::message::{Grant, Object, OperatorInput, Request, Step};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{Act, AgentId, Epoch, Frame, Machine, Revision, Status, StepIndex, Tick};
+use lamma_protocol::{
+    Act, AgentId, Envelope, Epoch, Frame, Input, Machine, Message, Output, Revision, Status, StepIndex, Tick,
+};
 
 use crate::arbiter::Arbiter;
-use crate::config::{AgentSpec, Site, WorldConfig, WorldOptions, with_site};
+use crate::config::{AgentSpec, Site, WorldConfig, WorldOptions};
 use crate::work;
 
 const DOMAIN: &str = "(define (domain d) (:requirements :typing :fluents) (:types robot tote place)
@@ -62,7 +63,7 @@ impl Team {
         let site =
             Site { agent_types: vec![Name::new("robot")], robot_slots: robots, executor_for_all: false };
         let executors = (0..robots).map(AgentId).filter(|_| has_executors);
-        let options = with_site(WorldOptions::default().with_executors(executors), site);
+        let options = WorldOptions::default().with_executors(executors).with_site(site);
         let arbiter = Arbiter::with_options(config, options).unwrap().with_batched_frames();
         let (revision, status) = Default::default();
         let mut team = Team { arbiter, revision, now: Tick(0), tables: 0, status };
@@ -71,20 +72,20 @@ impl Team {
     }
 
     fn handle(&mut self, input: Input<'_, ()>) {
-        self.arbiter.handle_typed(self.now, input);
-        while let Some(output) = self.arbiter.poll_typed() {
+        self.arbiter.handle(self.now, input);
+        while let Some(output) = self.arbiter.poll_output() {
             match output {
                 Output::PublishFrame(words) => self.status = Frame::new(&words).unwrap().status(),
-                Output::Publish(_, Payload::FactTable { .. }) => self.tables += 1,
+                Output::Publish(_, Message::FactTable { .. }) => self.tables += 1,
                 _ => {}
             }
         }
         self.arbiter.poll_timeout();
     }
 
-    fn send(&mut self, payload: Payload) {
+    fn send(&mut self, message: Message) {
         self.revision = self.revision.next();
-        self.handle(Input::Message(payload.topic(), Packet { revision: self.revision, payload }));
+        self.handle(Input::Message(message.topic(), Envelope { revision: self.revision, message }));
     }
 
     fn wait_ms(&mut self, ms: u64) {
@@ -93,7 +94,7 @@ impl Team {
     }
 
     fn control(&mut self, inputs: Vec<(u64, OperatorInput)>) {
-        self.send(Payload::Control {
+        self.send(Message::Control {
             grant: Grant { epoch: Epoch(1), lost: vec![] },
             carry_over: true,
             inputs,
@@ -117,7 +118,7 @@ impl Team {
         let attempt = after.clone().map(|id| (id, AttemptState::Ended(ending)));
         let report = ExecutorReport { session: Session(1), attempt, observations: Vec::new() };
         let step = Some(drive(robot, step, None));
-        self.send(Payload::ExecutorReport { agent, report, step, after, readiness: None });
+        self.send(Message::ExecutorReport { agent, report, step, after, readiness: None });
     }
 
     fn at_work(robots: u16) -> Team {
@@ -172,7 +173,7 @@ fn a_step_of_a_temporal_plan_is_the_same_work_in_a_large_team() {
                 overlapped: false,
                 flexible: false,
             };
-            team.send(Payload::Request(AgentId(robot), drive(robot, 0, Some(slot))));
+            team.send(Message::Request(AgentId(robot), drive(robot, 0, Some(slot))));
         };
         // The steps before this one are running, and all but the next one wait behind it.
         let own = robots / 2;

@@ -1,9 +1,8 @@
 //! Whether an object fits the description in a rule, such as "heavy totes", in a state.
 
-use lamma_pddl::internal::substitute;
-use lamma_pddl::{Name, parse_condition};
+use lamma_pddl::{Name, parse_condition, substitute};
 use lamma_planner::interpreter::{Interpreter, WorldState};
-use lamma_protocol::internal::Argument;
+use lamma_protocol::Argument;
 
 /// A description that cannot be evaluated fits, so that its rule errs towards forbidding.
 pub fn fits_description(

@@ -46,12 +46,12 @@ impl Events {
         Events { pending, judged: vec![0; agents], ..Events::default() }
     }
 
-    pub fn grow(&mut self, agents: usize) {
+    pub(crate) fn grow(&mut self, agents: usize) {
         self.judged.resize(agents, 0);
     }
 
     /// Whether something happens before the agent's next step.
-    pub fn is_due(&self, agent: AgentId) -> bool {
+    pub(crate) fn is_due(&self, agent: AgentId) -> bool {
         self.pending.iter().any(|e| self.is_now(e, agent))
     }
 
@@ -60,7 +60,7 @@ impl Events {
     }
 
     /// When the world will have been still for long enough, if nothing more changes.
-    pub fn still_at(&self) -> Tick {
+    pub(crate) fn still_at(&self) -> Tick {
         self.changed_at.after_ms(STILL_MS)
     }
 
@@ -81,18 +81,18 @@ impl Events {
     }
 
     /// How many steps of each agent were judged for good.
-    pub fn counts(&self) -> &[u64] {
+    pub(crate) fn counts(&self) -> &[u64] {
         &self.judged
     }
 
     /// So many steps were judged: what happens before them has happened.
-    pub fn skip_to(&mut self, judged: Vec<u64>) {
+    pub(crate) fn skip_to(&mut self, judged: Vec<u64>) {
         self.pending.retain(|event| judged.get(event.agent.index()).is_none_or(|done| event.step > *done));
         self.judged = judged;
     }
 
     /// The world has changed.
-    pub fn changed(&mut self, now: Tick) {
+    pub(crate) fn changed(&mut self, now: Tick) {
         self.changed_at = now;
     }
 }

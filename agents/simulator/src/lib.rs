@@ -53,19 +53,13 @@ mod wait_for;
 mod work;
 mod zones;
 
+pub use arbiter::edits::{EditError, Edited, apply_edits, slots};
 pub use arbiter::{Arbiter, ArbiterError};
+pub use arbiter::{LogEntry, after_open_steps};
+pub use config::Site;
 pub use config::{AgentSpec, WorldConfig, WorldOptions};
+pub use descriptions::fits_description;
 pub use events::{Event, Happening};
-
-/// What lamma's crates share among themselves. It is no stable interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
-    pub use crate::arbiter::{LogEntry, after_open_steps};
-    pub use crate::config::{Site, with_constraints, with_hidden, with_site, with_time_unit};
-    pub use crate::descriptions::fits_description;
-    pub use crate::sequencer::{
-        FaultTimes, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger,
-        TimedFaults,
-    };
-}
+pub use sequencer::{
+    FaultTimes, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger, TimedFaults,
+};

@@ -25,7 +25,7 @@ pub(crate) struct Loads<'a> {
 impl Loads<'_> {
     /// A load that is observed elsewhere has left its robot, one that is observed on a robot takes up room there, and a
     /// riding load is where its robot is. Stated facts are never overridden.
-    pub fn complete(&self, observation: &mut Observation) {
+    pub(crate) fn complete(&self, observation: &mut Observation) {
         let Loads { roles, facts, is_robot } = *self;
         let stated = observation.facts.iter().filter(|(_, holds)| **holds).map(|(fact, _)| fact.clone());
         let stated = Facts::from_iter(stated.filter(|fact| self.is_about_loads(fact)));
@@ -72,7 +72,7 @@ impl Loads<'_> {
     }
 
     /// Whether the observation says no more of loads than where a new object lies, which no robot can be holding.
-    pub fn concerns_only(&self, new: &Name, observation: &Observation) -> bool {
+    pub(crate) fn concerns_only(&self, new: &Name, observation: &Observation) -> bool {
         let stated = observation.facts.iter().filter(|(fact, holds)| **holds && self.is_about_loads(fact));
         let stated = Facts::from_iter(stated.map(|(fact, _)| fact.clone()));
         // A hold names its carrier, or a part of it such as a hand.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
-use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
 
 /// Follows the changes, so that a frame does not carry constants such as a table of distances.
@@ -73,13 +73,13 @@ impl Numbers {
     }
 
     /// An object is gone. Its numbers count as changed if it is added again.
-    pub fn forget(&mut self, object: &Name) {
+    pub(crate) fn forget(&mut self, object: &Name) {
         self.initial.retain(|term, _| !term.args.contains(object));
         self.changed.retain(|term, _| !term.args.contains(object));
         self.count_bytes();
     }
 
-    pub fn changed(&self) -> Vec<(String, f64)> {
+    pub(crate) fn changed(&self) -> Vec<(String, f64)> {
         self.changed.values().map(|sample| (sample.term.clone(), sample.value)).collect()
     }
 

@@ -42,7 +42,7 @@ impl ObservationError {
     }
 
     /// The error's text for an observation that was applied in spite of it.
-    pub fn applied_anyway(&self) -> String {
+    pub(crate) fn applied_anyway(&self) -> String {
         format!("{}, but {}", self.text, self.why)
     }
 }
@@ -121,7 +121,7 @@ impl Observable {
 
 impl Observation {
     /// The stated facts, with each negated fact as its complement.
-    pub fn values_stated(&self) -> impl Iterator<Item = GroundAtom> {
+    pub(crate) fn values_stated(&self) -> impl Iterator<Item = GroundAtom> {
         self.facts.iter().map(|(fact, holds)| if *holds { fact.clone() } else { negation(fact) })
     }
 
@@ -134,14 +134,14 @@ impl Observation {
     }
 
     /// Adds a fact or a complement, unless the observation states the opposite.
-    pub fn imply(&mut self, value: &GroundAtom) {
+    pub(crate) fn imply(&mut self, value: &GroundAtom) {
         let holds = !is_complement(&value.predicate);
         self.facts.entry(if holds { value.clone() } else { negation(value) }).or_insert(holds);
     }
 
     /// Fails if the observation would let the facts or the numbers outgrow a message. `fact_bytes` and
     /// `number_bytes` are their present sizes.
-    pub fn check_room(
+    pub(crate) fn check_room(
         &self,
         state: &WorldState,
         mut fact_bytes: usize,

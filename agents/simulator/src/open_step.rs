@@ -9,10 +9,10 @@ use lamma_pddl::parse_ground_atom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, WorldState};
 use lamma_planner::timed::{Target, TimedAction, Use};
-use lamma_protocol::internal::{Request, Stage};
+use lamma_protocol::message::Request;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{Act, AgentId, Epoch, StepIndex};
+use lamma_protocol::{Act, AgentId, Epoch, Stage, StepIndex};
 use serde::{Deserialize, Serialize};
 
 use crate::observation::Observation;
@@ -81,7 +81,7 @@ impl Begun {
     }
 
     /// The time for which it is suspended does not count.
-    pub fn duration(&self) -> Time {
+    pub(crate) fn duration(&self) -> Time {
         self.stretch.as_ref().map_or(self.end - self.start, |stretch| stretch.duration)
     }
 }
@@ -91,12 +91,12 @@ impl OpenStep {
         self.begun.duration().units()
     }
 
-    pub fn is_in_doubt(&self) -> bool {
+    pub(crate) fn is_in_doubt(&self) -> bool {
         self.begun.attempt.as_ref().is_some_and(|attempt| attempt.doubt.is_some())
     }
 
     /// Whether it is the step that this robot is carrying out.
-    pub fn is_running_for(&self, robot: Option<AgentId>) -> bool {
+    pub(crate) fn is_running_for(&self, robot: Option<AgentId>) -> bool {
         robot == Some(self.begun.agent) && self.begun.stage == Stage::Running
     }
 
@@ -108,7 +108,7 @@ impl OpenStep {
         })
     }
 
-    pub fn ask_to_stop(&mut self) {
+    pub(crate) fn ask_to_stop(&mut self) {
         self.begun.attempt.iter_mut().for_each(|attempt| attempt.stop = true);
     }
 
@@ -118,7 +118,7 @@ impl OpenStep {
     }
 
     /// The happenings whose effects are still to come.
-    pub fn moments_left(&self) -> &'static [Moment] {
+    pub(crate) fn moments_left(&self) -> &'static [Moment] {
         match (self.action.is_durative(), self.begun.stage) {
             (false, _) => &[Moment::Start],
             (true, Stage::Running) => &[Moment::End],
@@ -159,22 +159,22 @@ impl Undo {
     }
 
     /// The facts and numbers that it takes back.
-    pub fn texts(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &String> {
         self.facts.keys().chain(self.shifts.keys())
     }
 
-    pub fn has_fact(&self, text: &str) -> bool {
+    pub(crate) fn has_fact(&self, text: &str) -> bool {
         self.facts.keys().any(|fact| fact.eq_ignore_ascii_case(text))
     }
 
     /// Leaves alone a fact or number that has been set by something else since.
-    pub fn forget(&mut self, text: &str) {
+    pub(crate) fn forget(&mut self, text: &str) {
         self.facts.retain(|fact, _| !fact.eq_ignore_ascii_case(text));
         self.shifts.retain(|term, _| !term.eq_ignore_ascii_case(text));
     }
 
     /// The values that undo the start effects in `state`.
-    pub fn in_state(&self, state: &WorldState) -> Observation {
+    pub(crate) fn in_state(&self, state: &WorldState) -> Observation {
         let facts = self.facts.iter().filter_map(|(fact, held)| Some((parse_ground_atom(fact).ok()?, *held)));
         let values = self.shifts.iter().filter_map(|(term, shift)| {
             let term = parse_ground_atom(term).ok()?;

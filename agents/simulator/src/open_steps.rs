@@ -6,7 +6,7 @@ use std::ops::{Index, IndexMut};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::internal::clash;
+use lamma_planner::clash;
 use lamma_planner::timed::{Target, Use};
 use lamma_protocol::AgentId;
 use lamma_protocol::timing::Time;
@@ -121,7 +121,7 @@ impl OpenSteps {
     }
 
     /// Makes sure that no abort of an open step takes back this fact or number.
-    pub fn keep_on_abort(&mut self, atom: &GroundAtom) {
+    pub(crate) fn keep_on_abort(&mut self, atom: &GroundAtom) {
         if self.by_undo.0.is_empty() {
             return;
         }
@@ -133,7 +133,7 @@ impl OpenSteps {
     }
 
     /// Notes in each step that the state has changed outside the plan.
-    pub fn mark_disturbed(&mut self) {
+    pub(crate) fn mark_disturbed(&mut self) {
         let first = std::mem::replace(&mut self.first_undisturbed, self.next);
         self.steps.range_mut(first..).for_each(|(_, open)| open.begun.is_disturbed = true);
     }
@@ -159,28 +159,28 @@ impl OpenSteps {
         self.steps.values_mut().inspect(|_| work::count(1)).map(|open| &mut **open)
     }
 
-    pub fn with_keys(&self) -> impl Iterator<Item = (StepKey, &OpenStep)> {
+    pub(crate) fn with_keys(&self) -> impl Iterator<Item = (StepKey, &OpenStep)> {
         self.steps.iter().inspect(|_| work::count(1)).map(|(key, open)| (*key, &**open))
     }
 
-    pub fn of_agent(&self, agent: AgentId) -> impl DoubleEndedIterator<Item = StepKey> {
+    pub(crate) fn of_agent(&self, agent: AgentId) -> impl DoubleEndedIterator<Item = StepKey> {
         self.by_agent.get(agent)
     }
 
-    pub fn for_agent(&mut self, agent: AgentId, mut change: impl FnMut(&mut OpenStep)) {
+    pub(crate) fn for_agent(&mut self, agent: AgentId, mut change: impl FnMut(&mut OpenStep)) {
         for key in self.by_agent.get(agent) {
             change(self.steps.get_mut(&key).expect("the step is open"));
         }
     }
 
     /// The steps that have this object among their arguments after the first.
-    pub fn naming(&self, name: Name) -> impl Iterator<Item = StepKey> {
+    pub(crate) fn naming(&self, name: Name) -> impl Iterator<Item = StepKey> {
         self.by_argument.get(name)
     }
 
     /// The steps whose conditions may depend on these facts and numbers. A reservation leaves out what a static fact makes
     /// irrelevant, so a step counts from then on once such a fact of its own has changed.
-    pub fn affected_by(
+    pub(crate) fn affected_by(
         &mut self,
         changed: impl Iterator<Item = Target>,
         is_static: impl Fn(&Target) -> bool,
@@ -194,7 +194,7 @@ impl OpenSteps {
         affected
     }
 
-    pub fn with_attempt(&self, id: &str) -> Option<StepKey> {
+    pub(crate) fn with_attempt(&self, id: &str) -> Option<StepKey> {
         self.by_attempt.get(Some(Name::new(id))).next()
     }
 
@@ -203,18 +203,18 @@ impl OpenSteps {
         self.by_attempt.get(None)
     }
 
-    pub fn on_clock(&self) -> impl Iterator<Item = StepKey> {
+    pub(crate) fn on_clock(&self) -> impl Iterator<Item = StepKey> {
         self.clocked.iter().copied().filter(move |key| self[*key].begun.on_clock)
     }
 
     /// The step on the clock that ends first.
-    pub fn next_end(&self) -> Option<(Time, StepKey)> {
+    pub(crate) fn next_end(&self) -> Option<(Time, StepKey)> {
         self.by_end.iter().copied().find(|(_, key)| self[*key].begun.on_clock)
     }
 
     /// The open steps beside which a step with this reservation must not run: in any order, and some more
     /// than once.
-    pub fn clashing(&self, needed: &Reservation) -> impl Iterator<Item = StepKey> {
+    pub(crate) fn clashing(&self, needed: &Reservation) -> impl Iterator<Item = StepKey> {
         // Most facts are in no open step, which one look shows.
         let is_used = move |hash| {
             self.by_use

@@ -8,9 +8,8 @@ use lamma_pddl::multi_agent::own_name;
 use lamma_pddl::{Name, TimedLiteral};
 use lamma_planner::interpreter::{self, WorldState};
 use lamma_protocol::Epoch;
-use lamma_protocol::internal::{Cause, Entry, Refusal, Request};
-use lamma_protocol::message::Act;
-use lamma_protocol::record::{Applied, Change, Happened, Refused, TimedFact};
+use lamma_protocol::message::{Act, Cause, Refusal, Request};
+use lamma_protocol::record::{Applied, Change, Entry, Happened, Refused, TimedFact};
 use lamma_protocol::timing::Time;
 
 /// The most initial facts, and the most initial numbers, that the event log lists. A household scene has a
@@ -46,13 +45,13 @@ impl Start {
     }
 
     /// The world at the start.
-    pub fn tell(&self) -> Entry {
+    pub(crate) fn tell(&self) -> Entry {
         let left_out = self.facts.len().saturating_sub(MAX_FACTS) as u32;
         Entry::World { facts: texts(self.facts.iter().take(MAX_FACTS)), left_out }
     }
 
     /// The initial values of the numbers that may change, and the timed literals; nothing for a classical world.
-    pub fn tell_timing(&self, state: &WorldState, literals: &[TimedLiteral]) -> Vec<Entry> {
+    pub(crate) fn tell_timing(&self, state: &WorldState, literals: &[TimedLiteral]) -> Vec<Entry> {
         let is_plotted = |name: &Name| self.changing.contains(name) && *name != "total-cost";
         let values = state.values.iter().filter(|(term, _)| is_plotted(&term.predicate)).take(MAX_FACTS);
         let values: BTreeMap<_, _> = values.map(|(term, value)| (term.to_string(), *value)).collect();
@@ -66,7 +65,7 @@ impl Start {
     }
 
     /// The entry with the difference between `state` and the initial facts.
-    pub fn tell_end(&self, state: &WorldState) -> Entry {
+    pub(crate) fn tell_end(&self, state: &WorldState) -> Entry {
         let now = || state.facts.iter().filter(|fact| self.changing.contains(&fact.predicate));
         let gone = self.facts.iter().filter(|fact| !state.facts.contains(*fact));
         Entry::WorldEnd(Change {

@@ -37,12 +37,12 @@ impl Reservation {
         Reservation { uses, hashed }
     }
 
-    pub fn hashed(&self) -> &[HashedUse] {
+    pub(crate) fn hashed(&self) -> &[HashedUse] {
         &self.hashed
     }
 
     /// The uses that clash with this reservation, among those of the wanted hashes. A clashing reservation has at least one.
-    pub fn rivals(&self, is_wanted: impl Fn(u64) -> bool) -> impl Iterator<Item = HashedUse> {
+    pub(crate) fn rivals(&self, is_wanted: impl Fn(u64) -> bool) -> impl Iterator<Item = HashedUse> {
         let by_target = self.hashed.chunk_by(|a, b| a.0 == b.0);
         by_target.filter(move |uses| is_wanted(uses[0].0)).flatten().flat_map(|&(hash, how)| {
             USES.into_iter().filter(move |other| how.clashes(*other)).map(move |other| (hash, other))

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::internal::Hidden;
+use lamma_pddl::{Hidden, Name};
 use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::{Interpreter, WorldState};
 
@@ -44,7 +43,7 @@ fn ranges_of(condition: &Condition, interpreter: &Interpreter, into: &mut Vec<Na
 impl Sight {
     /// Follows a change of the objects, after which these facts are hidden. Grounding every condition again would take
     /// long, and most objects that come and go, such as loads, have no part in any.
-    pub fn renew(&mut self, facts: &[GroundAtom], hidden: &Hidden, interpreter: &Interpreter) {
+    pub(crate) fn renew(&mut self, facts: &[GroundAtom], hidden: &Hidden, interpreter: &Interpreter) {
         let mut ranges = Vec::new();
         hidden.0.values().for_each(|predicate| ranges_of(&predicate.seen_when, interpreter, &mut ranges));
         let exists = |name: &Name| interpreter.has_object(name) || name.as_str().starts_with('?');
@@ -59,7 +58,7 @@ impl Sight {
     }
 
     /// Has the fact looked at next time, and from then on whenever it may have come into view.
-    pub fn watch(&mut self, fact: &GroundAtom, hidden: &Hidden, interpreter: &Interpreter) {
+    pub(crate) fn watch(&mut self, fact: &GroundAtom, hidden: &Hidden, interpreter: &Interpreter) {
         let Some(predicate) = hidden.of(fact) else { return };
         let index = *self.indices.entry(fact.clone()).or_insert_with(|| {
             let condition = interpreter.ground_condition(&predicate.bound(&predicate.seen_when, fact));
@@ -79,7 +78,7 @@ impl Sight {
     }
 
     /// The facts in view whose condition reads one of these.
-    pub fn opened_by<'a>(
+    pub(crate) fn opened_by<'a>(
         &self,
         changed: impl Iterator<Item = &'a GroundAtom>,
         interpreter: &Interpreter,

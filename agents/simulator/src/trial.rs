@@ -1,10 +1,10 @@
 //! Effects that are tried on the world state and taken back, at a cost that does not grow with the state.
 
 use lamma_pddl::durative::Moment;
-use lamma_planner::internal::UndoLog;
+use lamma_planner::UndoLog;
 use lamma_planner::interpreter::{Change, GroundAction, Outcome, Violation, WorldState};
 use lamma_planner::timed::{Target, TimedAction, TimedInterpreter};
-use lamma_protocol::internal::Stage;
+use lamma_protocol::Stage;
 
 use crate::open_step::OpenStep;
 
@@ -37,7 +37,7 @@ impl Trial {
     }
 
     /// Applies the effects of a start or end, whatever its conditions say.
-    pub fn force(&mut self, timed: &TimedInterpreter, open: &OpenStep, at: Moment) -> Change {
+    pub(crate) fn force(&mut self, timed: &TimedInterpreter, open: &OpenStep, at: Moment) -> Change {
         self.note_numbers(timed, &open.action, at);
         let change = timed.force(&mut self.state, &open.action, at, open.duration()).unwrap_or_default();
         self.undo.note_facts(&change);
@@ -45,7 +45,7 @@ impl Trial {
     }
 
     /// Applies what is left of an open step.
-    pub fn finish(&mut self, timed: &TimedInterpreter, open: &OpenStep) {
+    pub(crate) fn finish(&mut self, timed: &TimedInterpreter, open: &OpenStep) {
         if open.action.is_durative() && open.begun.stage != Stage::Running {
             self.force(timed, open, Moment::Start);
         }
@@ -59,7 +59,7 @@ impl Trial {
     }
 
     /// The state as it was.
-    pub fn revert(mut self) -> WorldState {
+    pub(crate) fn revert(mut self) -> WorldState {
         self.undo.revert(&mut self.state);
         self.state
     }

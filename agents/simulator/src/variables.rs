@@ -67,12 +67,12 @@ impl Variables {
     }
 
     /// Whether the fact is a value of some variable.
-    pub fn is_value(&self, fact: &GroundAtom) -> bool {
+    pub(crate) fn is_value(&self, fact: &GroundAtom) -> bool {
         self.variables_of(fact).next().is_some()
     }
 
     /// Whether an observation only gives first values to the variables of an object that no fact names yet.
-    pub fn replaces_nothing(&self, new: &Name, observation: &Observation) -> bool {
+    pub(crate) fn replaces_nothing(&self, new: &Name, observation: &Observation) -> bool {
         let is_own = |variable| matches!(variable, Variable::Keyed(_, key) if key.contains(new));
         observation.values_stated().all(|value| {
             self.variables_of(&value).all(is_own) && self.rivals(&value, &Facts::new()).is_empty()
@@ -80,7 +80,7 @@ impl Variables {
     }
 
     /// The values that hold and cannot hold together with this one.
-    pub fn rivals(&self, value: &GroundAtom, facts: &Facts) -> Facts {
+    pub(crate) fn rivals(&self, value: &GroundAtom, facts: &Facts) -> Facts {
         let values = self.variables_of(value).flat_map(|variable| match variable {
             Variable::Keyed(group, key) => self.groups[group].values(&key, facts),
             Variable::Zone(zone) => self.zones.values(zone, facts),
@@ -104,7 +104,11 @@ impl Variables {
 
     /// Retracts the values that the observed ones replace, and adds what follows from that. A value stays if the one
     /// that replaces it cannot be told; the first of those is the error.
-    pub fn complete(&self, observation: &mut Observation, facts: &Facts) -> Result<(), ObservationError> {
+    pub(crate) fn complete(
+        &self,
+        observation: &mut Observation,
+        facts: &Facts,
+    ) -> Result<(), ObservationError> {
         let mut stated = BTreeSet::new();
         let mut replaced = BTreeMap::new();
         for value in observation.values_stated() {

@@ -39,7 +39,7 @@ impl FactTable {
         table.words.fill(0);
         table.live_bytes = 0;
         state.facts.iter().for_each(|fact| table.set(fact));
-        // Earlier releases stored tables of any size.
+        // A stored table may have any size.
         table.compact_if_stale();
         table
     }
@@ -68,7 +68,7 @@ impl FactTable {
     }
 
     /// Keeps the facts that hold, under a new numbering. They stay in their order, so a reader can follow in one pass.
-    pub fn compact(&mut self) {
+    pub(crate) fn compact(&mut self) {
         self.numbering += 1;
         let mut new_bits = vec![None; self.facts.len()];
         for (bit, text) in (0..).zip(std::mem::take(&mut self.facts)) {
@@ -108,17 +108,17 @@ impl FactTable {
         }
     }
 
-    pub fn bit_of(&self, fact: &GroundAtom) -> Option<u32> {
+    pub(crate) fn bit_of(&self, fact: &GroundAtom) -> Option<u32> {
         self.bits.get(fact).copied()
     }
 
     /// How often the table was compacted.
-    pub fn numbering(&self) -> u64 {
+    pub(crate) fn numbering(&self) -> u64 {
         self.numbering
     }
 
     /// The size of the facts that hold, as text.
-    pub fn live_bytes(&self) -> usize {
+    pub(crate) fn live_bytes(&self) -> usize {
         self.live_bytes
     }
 
@@ -127,7 +127,7 @@ impl FactTable {
     }
 
     /// The state as bits.
-    pub fn words(&self) -> &[u64] {
+    pub(crate) fn words(&self) -> &[u64] {
         &self.words
     }
 }

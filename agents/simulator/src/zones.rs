@@ -62,20 +62,20 @@ impl Zones {
         (!zones.vacancies.is_empty()).then_some(zones)
     }
 
-    pub fn set_robots<'a>(&mut self, robots: impl Iterator<Item = &'a Name>) {
+    pub(crate) fn set_robots<'a>(&mut self, robots: impl Iterator<Item = &'a Name>) {
         if !self.positions.is_empty() {
             self.robots = robots.inspect(|_| work::count(1)).cloned().collect();
         }
     }
 
     /// The zone of which this is a value.
-    pub fn zone_of(&self, value: &GroundAtom) -> Option<ZoneId> {
+    pub(crate) fn zone_of(&self, value: &GroundAtom) -> Option<ZoneId> {
         let Some(&at) = self.positions.get(&value.predicate) else { return self.zone_of.get(value).copied() };
         let robot = value.args.get(at).filter(|object| self.robots.contains(*object))?;
         self.zone_of.get(&anonymous(value, robot)).copied()
     }
 
-    pub fn vacancy(&self, zone: ZoneId) -> &GroundAtom {
+    pub(crate) fn vacancy(&self, zone: ZoneId) -> &GroundAtom {
         &self.vacancies[zone.0]
     }
 

@@ -35,7 +35,7 @@ pub struct Line {
     /// How often the run had an answer to this request before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub again: Option<u32>,
-    /// What the request asks. Releases up to 0.1.8 did not store it.
+    /// What the request asks. Older formats lack it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub question: Option<Question>,
     /// The version of the prompts.
@@ -47,7 +47,7 @@ pub struct Line {
     /// The profile for which the request was built, unless it is the default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub profile: Option<String>,
-    /// The release that recorded it. Those up to 0.1.6 did not name themselves.
+    /// The release that recorded it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lamma: Option<String>,
     /// The body that was sent.
@@ -143,7 +143,6 @@ impl<T> Record<T> {
     }
 
     /// Writes this profile into each line.
-    #[doc(hidden)]
     pub fn of_profile(mut self, profile: Option<String>) -> Self {
         self.profile = profile;
         self

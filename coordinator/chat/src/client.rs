@@ -32,6 +32,9 @@ pub type Observer = Box<dyn Fn(&Exchange<'_>) + Send + Sync>;
 /// Reads an answer, or says what is wrong with it.
 pub type Reader<'a, A> = &'a dyn Fn(&str, &Probabilities) -> Result<A, Vec<String>>;
 
+/// Reads an answer without the checks that can be waived. `None` if it is of no use even so.
+pub type LenientReader<'a, A> = &'a dyn Fn(&str) -> Option<A>;
+
 /// Until when the answers to an instruction are waited for.
 #[derive(Clone, Copy, Debug)]
 pub struct Deadline {
@@ -84,8 +87,6 @@ pub struct Client<T> {
     pub transport: T,
     /// The model's name at its server.
     pub model: String,
-    /// Whether schemas are sent in strict mode, which requires every key of an answer.
-    pub is_strict: bool,
     /// The firmest form that the server has not refused.
     pub form: Form,
     /// Parameters that the server has refused.
@@ -113,6 +114,8 @@ pub struct Client<T> {
     is_schema_dropped: bool,
     /// An answer was recorded for another prompt.
     is_prompt_changed: bool,
+    /// The first objection to each answer that was used unrepaired.
+    waived: Vec<String>,
     /// The reasoning effort, as the server names it, such as `low`.
     pub reasoning_effort: Option<String>,
     /// Whether schemas keep their upper bounds, which stop a small model from repeating itself.
@@ -149,7 +152,7 @@ pub fn refusal_note(parameter: &str) -> String {
 }
 
 /// The note on an answer that was found by its question.
-pub const PROMPT_CHANGED: &str =
+pub(crate) const PROMPT_CHANGED: &str =
     "the cassette has a different prompt for this question, so the model might answer differently now";
 
 /// How often a request is repeated after an empty reply, which hosted services send now and then.
@@ -174,7 +177,6 @@ impl<T: Transport> Client<T> {
         Self {
             transport,
             model,
-            is_strict: false,
             form: Form::Schema,
             refused: Vec::new(),
             repairs,
@@ -189,6 +191,7 @@ impl<T: Transport> Client<T> {
             cut: None,
             is_schema_dropped: false,
             is_prompt_changed: false,
+            waived: Vec::new(),
             reasoning_effort: None,
             is_bounded: true,
             with_probabilities: &[],
@@ -253,7 +256,7 @@ impl<T: Transport> Client<T> {
 
     /// Whether the next request has a schema with its upper bounds.
     fn keeps_bounds(&self) -> bool {
-        self.is_bounded && self.is_strict && !self.refused.contains(&BOUNDS)
+        self.is_bounded && !self.refused.contains(&BOUNDS)
     }
 
     /// Takes the notes for the user on the answers since the last call.
@@ -261,6 +264,9 @@ impl<T: Transport> Client<T> {
         let dropped = std::mem::take(&mut self.is_schema_dropped).then(|| SCHEMA_DROPPED.to_owned());
         let changed = std::mem::take(&mut self.is_prompt_changed).then(|| PROMPT_CHANGED.to_owned());
         let mut notes = Vec::from_iter(self.cut.take().into_iter().chain(dropped).chain(changed));
+        for objection in self.waived.drain(..) {
+            notes.push(format!("the cassette has no reply to this objection: {objection}"));
+        }
         for name in self.omitted() {
             notes.push(refusal_note(name));
         }
@@ -294,7 +300,7 @@ impl<T: Transport> Client<T> {
     }
 
     fn sent_schema(&self, schema: &Schema) -> Value {
-        if self.is_strict { strict(schema.1.clone(), self.keeps_bounds()) } else { schema.1.clone() }
+        strict(schema.1.clone(), self.keeps_bounds())
     }
 
     fn body(&self, messages: &[Value], schema: &Schema, tokens: u32) -> Value {
@@ -329,8 +335,7 @@ impl<T: Transport> Client<T> {
         }
         match self.form {
             Form::Schema => {
-                let schema =
-                    json!({"name": schema.0, "strict": self.is_strict, "schema": self.sent_schema(schema)});
+                let schema = json!({"name": schema.0, "strict": true, "schema": self.sent_schema(schema)});
                 body["response_format"] = json!({"type": "json_schema", "json_schema": schema});
             }
             Form::JsonObject => body["response_format"] = json!({"type": "json_object"}),
@@ -391,17 +396,18 @@ impl<T: Transport> Client<T> {
         true
     }
 
-    /// Asks until `read` accepts an answer. An answer that it rejects is sent back with the errors.
+    /// Asks until `read` accepts an answer. An answer that it rejects is sent back with the errors. If it is from a cassette
+    /// that predates the objection, `read_leniently` takes it as it is.
     pub fn insist<A>(
         &mut self,
         first: &[Value],
         schema: &Schema,
         deadline: Deadline,
         cancel: &AtomicBool,
-        read: Reader<'_, A>,
+        readers: (Reader<'_, A>, LenientReader<'_, A>),
     ) -> Result<Said<A>, LmError> {
         let (start, mut usage) = (Instant::now(), Usage { questions: 1, ..Usage::default() });
-        let said = self.tries(first, schema, deadline, cancel, read, &mut usage);
+        let said = self.tries(first, schema, deadline, cancel, readers, &mut usage);
         usage.answered = u64::from(said.is_ok());
         match &said {
             Ok(Said::Answer(_)) => usage.first_try = u64::from(usage.requests == 1),
@@ -418,18 +424,26 @@ impl<T: Transport> Client<T> {
         schema: &Schema,
         deadline: Deadline,
         cancel: &AtomicBool,
-        read: Reader<'_, A>,
+        (read, read_leniently): (Reader<'_, A>, LenientReader<'_, A>),
         usage: &mut Usage,
     ) -> Result<Said<A>, LmError> {
         let mut messages = first.to_vec();
         let (mut last, mut probabilities) = (String::new(), Probabilities::default());
         // The server's count of the first prompt, with which each repair begins.
         let mut first_count = None;
+        let mut sent_back: Option<(String, Vec<String>)> = None;
         for tries in 1..=self.repairs + 1 {
             let reply = match self.nonempty_reply(&messages, schema, deadline, cancel, usage) {
                 Ok(Said::Answer(reply)) => reply,
                 Ok(Said::No(words)) => return Ok(Said::No(words)),
                 Err(LmError::Unusable { last, .. }) => return Err(LmError::Unusable { tries, last }),
+                Err(error @ LmError::Configuration(_)) if self.transport.predates_checks() => {
+                    let Some((text, errors)) = sent_back else { return Err(error) };
+                    let answer = read_leniently(&text).ok_or(error)?;
+                    self.report(first, schema, &text, Verdict::Unrepaired(&errors), None);
+                    self.waived.extend(errors.into_iter().next());
+                    return Ok(Said::Answer(answer));
+                }
                 Err(error) => return Err(error),
             };
             let count = reply.usage.map(|(tokens, _)| tokens);
@@ -463,6 +477,7 @@ impl<T: Transport> Client<T> {
                 // Only the last answer goes back: earlier ones add length and no information.
                 messages = first.to_vec();
                 messages.extend(repair(&reply.content, &errors));
+                sent_back = Some((reply.content, errors));
             }
         }
         if let Some(warning) = self.cut.take() {

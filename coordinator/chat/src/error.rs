@@ -32,7 +32,6 @@ pub enum LmError {
 
 impl LmError {
     /// The error without the details of a rejected answer, whose keys mean nothing to the user.
-    #[doc(hidden)]
     pub fn briefly(&self) -> String {
         match self {
             LmError::Unusable { tries: 1, .. } => "its answer was not usable".to_owned(),

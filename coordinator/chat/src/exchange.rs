@@ -34,6 +34,8 @@ pub enum Verdict<'a> {
     SentBack(&'a [String]),
     /// It has these objections, and no tries are left.
     Rejected(&'a [String]),
+    /// It is used despite these objections, to which its cassette has no reply.
+    Unrepaired(&'a [String]),
     /// It ended too early, for this reason.
     CutOff(&'a str),
     /// The model or the service's filter has refused the prompt.

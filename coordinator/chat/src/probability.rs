@@ -88,7 +88,7 @@ impl Probabilities {
     }
 
     /// Whether the server has told none.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 

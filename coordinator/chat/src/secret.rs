@@ -13,7 +13,7 @@ impl Secret {
     }
 
     /// Only for the request that carries it.
-    pub fn expose(&self) -> &str {
+    pub(crate) fn expose(&self) -> &str {
         &self.0
     }
 }

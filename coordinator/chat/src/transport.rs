@@ -59,25 +59,25 @@ pub trait Transport: Send {
     fn send(&mut self, body: &Value, deadline: Instant, cancel: &AtomicBool)
     -> Result<Reply, TransportError>;
 
-    /// The text of the last answer, if the token limit has cut it off. [`TransportError::Cut`] is public API, and
-    /// cannot gain a field for it without breaking callers.
-    #[doc(hidden)]
+    /// The text of the last answer, if the token limit has cut it off.
     fn cut_off(&self) -> Option<&str> {
         None
     }
 
     /// How likely the entries of the last answer were.
-    #[doc(hidden)]
     fn probabilities(&self) -> Probabilities {
         Probabilities::default()
     }
 
     /// Announces which module the following requests are for, and what they are about.
-    #[doc(hidden)]
     fn set_subject(&mut self, _module: &'static str, _subject: &Subject) {}
 
+    /// Whether the last answer was recorded before today's checks, so that an objection to it may have no reply.
+    fn predates_checks(&self) -> bool {
+        false
+    }
+
     /// The size of the prompt that the last answer was recorded for, if that had other words or another schema.
-    #[doc(hidden)]
     fn other_prompt(&self) -> Option<PromptSize> {
         None
     }

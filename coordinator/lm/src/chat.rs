@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 pub use lamma_chat::client::LONGEST;
-use lamma_chat::client::{Client, Reader};
+use lamma_chat::client::{Client, LenientReader, Reader};
 pub(crate) use lamma_chat::client::{Deadline, Said};
 use lamma_chat::probability::Probabilities;
 use lamma_chat::question::Subject;
@@ -15,26 +15,22 @@ pub use lamma_chat::transport::{Reply, Transport, TransportError};
 use lamma_chat::usage::Ledger;
 pub use lamma_chat::usage::Usage;
 
-use crate::household::built_in::parsed::Constraints;
+use crate::Note;
 use crate::household::chat::order_of_plans;
 use crate::household::chat::parts::Part;
 use crate::household::chat::prompts::{Prompts, Question};
 use crate::household::chat::scene;
 use crate::household::smart_llm::{self, Stage};
-use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
-use crate::household::{decode, script, single_prompt as prompt};
+use crate::household::{HouseholdRequest, script};
 use crate::prompting::doubts::UNSURE;
-use crate::prompting::format::Format;
-use crate::prompting::profile::{Profile, Style};
+use crate::prompting::profile::Profile;
 use crate::prompting::query::{Query, household_subject};
 use crate::prompting::setting::Setting;
 use crate::prompting::transcript::Event;
 use crate::prompting::{examples, order, refusal};
-use crate::reading::assumption::Assumption;
 use crate::reading::stand_in::StandIn;
 use crate::world::chat::{glossary, subject};
 use crate::world::completeness::Checked;
-use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest, Wording};
 
@@ -48,8 +44,7 @@ pub(crate) const VERIFICATION: &str = "verification";
 pub struct ChatModel<T> {
     pub(crate) client: Client<T>,
     pub(crate) wording: Wording,
-    /// The prompts; `None` if an instruction is read with a single prompt, as in early releases.
-    prompts: Option<Arc<Prompts>>,
+    prompts: Arc<Prompts>,
     /// The instruction that was last divided, with its parts. They are reused when the planner rejects the
     /// reading.
     pub(crate) divided: Option<(String, Vec<Part>)>,
@@ -61,8 +56,8 @@ pub struct ChatModel<T> {
     pub(crate) stand_in: Option<StandIn>,
     /// The second reader, if there is one.
     pub(crate) built_in: Option<Arc<Offline>>,
-    /// The built-in readers neither object to an answer nor waive an objection.
-    is_alone: bool,
+    /// The model is scored alone: the built-in readers neither object to an answer nor waive an objection.
+    pub(crate) is_scored: bool,
     /// Whether a plan for a whole instruction is written in SMART-LLM's stages.
     writes_in_stages: bool,
     /// Whether it is told the robots' skills, payloads and preconditions.
@@ -71,20 +66,21 @@ pub struct ChatModel<T> {
 
 impl<T: Transport> ChatModel<T> {
     /// A model of that name over a transport, with at most `repairs` answers sent back for repair.
-    pub fn new(transport: T, model: String, repairs: u32, seed: u64) -> Self {
+    pub fn new(transport: T, model: String, repairs: u32, seed: u64, prompts: Prompts) -> Self {
         let mut client = Client::new(transport, model, repairs, seed);
         client.with_probabilities = &[FACTS, GOALS, VERIFICATION];
+        client.is_bounded = !prompts.profile.is_large();
         client.key_order = &order::KEYS;
         Self {
             client,
             wording: Wording::default(),
-            prompts: None,
+            prompts: Arc::new(prompts),
             divided: None,
             objections: Vec::new(),
             told: 0,
             stand_in: None,
             built_in: None,
-            is_alone: false,
+            is_scored: false,
             writes_in_stages: false,
             knows_domains: true,
         }
@@ -96,16 +92,8 @@ impl<T: Transport> ChatModel<T> {
         self
     }
 
-    /// Sets the prompts, with which the model is asked a separate question for each of the paper's modules.
-    pub fn with_prompts(mut self, prompts: Prompts) -> Self {
-        self.client.is_strict = true;
-        self.client.is_bounded = !prompts.style.is_large();
-        self.prompts = Some(Arc::new(prompts));
-        self
-    }
-
     /// Limits the tokens of one answer, its thoughts included.
-    pub fn with_longest(mut self, tokens: u32) -> Self {
+    pub(crate) fn with_longest(mut self, tokens: u32) -> Self {
         self.client.longest = tokens;
         self
     }
@@ -116,24 +104,8 @@ impl<T: Transport> ChatModel<T> {
         self
     }
 
-    /// A model without prompts is asked as in the releases that had no profiles.
-    pub(crate) fn style(&self) -> Style {
-        self.prompts.as_ref().map_or(Style::new(Format::V7, Profile::Small), |prompts| prompts.style)
-    }
-
-    /// Whether it has prompts, and its answers are read in this format or a later one.
-    fn reads_since(&self, format: Format) -> bool {
-        self.prompts.is_some() && self.style().format >= format
-    }
-
-    /// Whether its readings are compared with the built-in model's.
-    pub(crate) fn has_second_reader(&self) -> bool {
-        self.built_in.is_some() && self.reads_since(Format::V7)
-    }
-
-    /// Whether the model is scored alone. Earlier releases asked the built-in readers even then, as their cassettes expect.
-    pub(crate) fn is_scored(&self) -> bool {
-        self.is_alone && self.reads_since(Format::V7)
+    pub(crate) fn profile(&self) -> Profile {
+        self.prompts.profile
     }
 
     /// Asks until an answer can be read, and sends those that cannot back with what is wrong with them.
@@ -144,15 +116,15 @@ impl<T: Transport> ChatModel<T> {
         cancel: &AtomicBool,
         read: &dyn Fn(&str) -> Result<A, Vec<String>>,
     ) -> Result<Said<A>, LmError> {
-        self.insist_with_probabilities(query, deadline, cancel, &|text, _| read(text))
+        self.insist_with(query, deadline, cancel, (&|text, _| read(text), &|_| None))
     }
 
-    pub(crate) fn insist_with_probabilities<A>(
+    pub(crate) fn insist_with<A>(
         &mut self,
         query: Query,
         deadline: Deadline,
         cancel: &AtomicBool,
-        read: Reader<'_, A>,
+        readers: (Reader<'_, A>, LenientReader<'_, A>),
     ) -> Result<Said<A>, LmError> {
         let Query { mut messages, schema, subject } = query;
         // Their examples are made for their schemas.
@@ -160,7 +132,7 @@ impl<T: Transport> ChatModel<T> {
             messages = examples::fitted(&messages, &schema.1);
         }
         self.client.transport.set_subject(schema.0, &subject);
-        self.client.insist(&messages, &schema, deadline, cancel, read)
+        self.client.insist(&messages, &schema, deadline, cancel, readers)
     }
 
     /// As `insist`, but an answer with omissions or doubtful goals is sent back too. `merge` adds to a repair what it
@@ -174,12 +146,11 @@ impl<T: Transport> ChatModel<T> {
         merge: &dyn Fn(&str, &str) -> Option<String>,
     ) -> Result<Said<Checked<A>>, LmError> {
         let (best, repairs) = (RefCell::new(None::<(String, Checked<A>)>), Cell::new(self.client.repairs));
-        let keeps_best = self.style().format >= Format::V7;
         let read = |text: &str, probabilities: &Probabilities| {
             let read = |text: &str| read(text, probabilities);
             let is_last = repairs.replace(repairs.get().saturating_sub(1)) == 0;
             let mut chosen = (text.to_owned(), read(text)?);
-            if let Some(earlier) = best.take().filter(|_| keeps_best) {
+            if let Some(earlier) = best.take() {
                 let merged =
                     merge(&earlier.0, text).and_then(|text| read(&text).ok().map(|checked| (text, checked)));
                 chosen = merged.filter(|it| it.1.flaws() <= chosen.1.flaws()).unwrap_or(chosen);
@@ -196,18 +167,13 @@ impl<T: Transport> ChatModel<T> {
             best.replace(Some(chosen));
             Err(objections)
         };
-        let error = match self.insist_with_probabilities(query, deadline, cancel, &read) {
-            Err(error) if !matches!(error, LmError::Cancelled) => error,
-            said => return said,
-        };
-        // The release that recorded the answer did not send it back, so it found nothing missing.
-        let was_accepted = self.style().format < Format::V5 && matches!(error, LmError::Configuration(_));
-        let (_, mut checked) = best.take().ok_or(error)?;
-        if was_accepted {
-            checked.omissions.clear();
-            self.client.ledger.failure = None;
+        let read_leniently = |_: &str| Some(Checked::whole(best.take()?.1.answer));
+        match self.insist_with(query, deadline, cancel, (&read, &read_leniently)) {
+            Err(error) if !matches!(error, LmError::Cancelled) => {
+                Ok(Said::Answer(best.take().ok_or(error)?.1))
+            }
+            said => said,
         }
-        Ok(Said::Answer(checked))
     }
 
     /// SMART-LLM's plan. As in the original, the first two answers are passed on unchecked.
@@ -222,21 +188,15 @@ impl<T: Transport> ChatModel<T> {
             let query = Query { messages, schema: stage.schema(), subject: subject_after(&earlier[..at]) };
             earlier[at] = self.insist(query, deadline, cancel, &read)?.unless_refused()?;
         }
-        let (messages, schema) =
-            match self.prompts.as_ref().filter(|prompts| prompts.is_changed(Question::Steps)) {
-                Some(prompts) => {
-                    let instruction = format!("{}\n{}", request.instruction, earlier.join("\n"));
-                    let asked = ScriptRequest {
-                        request: Request { instruction, ..request.clone() },
-                        parts: Vec::new(),
-                    };
-                    (
-                        script::messages(&asked, &self.wording, prompts, true),
-                        ("plan", script::schema(request, prompts)),
-                    )
-                }
-                None => (Stage::Program.messages(request, &earlier), Stage::Program.schema()),
-            };
+        let (messages, schema) = if self.prompts.is_changed(Question::Steps) {
+            let instruction = format!("{}\n{}", request.instruction, earlier.join("\n"));
+            let asked =
+                ScriptRequest { request: Request { instruction, ..request.clone() }, parts: Vec::new() };
+            let messages = script::messages(&asked, &self.wording, &self.prompts, true);
+            (messages, ("plan", script::schema(request, &self.prompts)))
+        } else {
+            (Stage::Program.messages(request, &earlier), Stage::Program.schema())
+        };
         let read = |text: &str| smart_llm::script(text, request).map_err(|why| vec![why]);
         self.insist(Query { messages, schema, subject: subject_after(&earlier) }, deadline, cancel, &read)?
             .unless_refused()
@@ -253,53 +213,28 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         format!("openai {}", self.client.model)
     }
 
-    fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
-        let constraints = &Constraints::of(request);
-        let asked = HouseholdRequest { request, constraints, fixtures: &[], planner: None };
-        let (mut answer, supplement) = self.read_household(&asked, cancel)?;
-        if let Answer::Understood(reading) = &mut answer
-            && (supplement.has_deadline() || !supplement.prohibitions.is_empty())
-        {
-            let why = "a decomposition cannot represent a deadline or a prohibition on individual robots";
-            reading.assumptions.push(Assumption::LeftOut.encode(why));
-        }
-        Ok(answer)
-    }
-
-    fn read_household(
-        &mut self,
-        asked: &HouseholdRequest<'_>,
-        cancel: &AtomicBool,
-    ) -> Result<HouseholdAnswer, LmError> {
+    fn decompose(&mut self, asked: &HouseholdRequest<'_>, cancel: &AtomicBool) -> Result<Answer, LmError> {
         let (request, deadline) = (asked.request, Deadline::within(asked.request.deadline));
         self.client.take_notes();
         self.stand_in = None;
-        let said = match self.prompts.clone() {
-            Some(prompts) => self.by_modules(&prompts, asked, deadline, cancel)?,
-            None => {
-                let query = Query {
-                    messages: prompt::messages(request, &self.wording),
-                    schema: ("decomposition", prompt::schema()),
-                    subject: household_subject(request, self.wording.bare),
-                };
-                let read =
-                    |text: &str| Ok((decode::decode(text, request)?, Supplement::of(asked.constraints)));
-                self.insist(query, deadline, cancel, &read)?
-            }
-        };
-        let (mut answer, supplement) = match said {
+        let mut answer = match self.by_modules(&self.prompts.clone(), asked, deadline, cancel)? {
             Said::Answer(answer) => answer,
             Said::No(words) => {
-                let question = refusal::question(&self.client.model, &words, &request.instruction);
-                (Answer::Clarify(question), Supplement::default())
+                Answer::Clarify(refusal::question(&self.client.model, &words, &request.instruction))
             }
         };
+        let notes = self.client.take_notes();
         match &mut answer {
-            Answer::Understood(decomposition) => decomposition.assumptions.extend(self.client.take_notes()),
-            Answer::Clarify(question) => question.not_understood.extend(self.client.take_notes()),
+            Answer::Understood(reading) => reading.assumptions.extend(notes.into_iter().map(Note::remark)),
+            Answer::Clarify(question) => question.not_understood.extend(notes),
         }
-        self.stand_in = supplement.is_completed_by_grammar.then_some(StandIn::Restriction);
-        Ok((answer, Supplement { is_scored: self.is_scored(), ..supplement }))
+        for reading in answer.readings_mut() {
+            reading.provenance.is_scored = self.is_scored;
+            if reading.provenance.is_completed_by_grammar {
+                self.stand_in = Some(StandIn::Restriction);
+            }
+        }
+        Ok(answer)
     }
 
     fn interpret(
@@ -307,22 +242,20 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
-        self.rank(request, cancel).map(Into::into)
-    }
-
-    fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
         self.client.take_notes();
         self.stand_in = None;
         let mut answer = match self.in_world(request, cancel)? {
             Said::Answer(answer) => answer,
-            Said::No(words) => Ranked::Clarify(
+            Said::No(words) => Interpretation::Clarify(
                 refusal::question(&self.client.model, &words, request.instruction),
                 Vec::new(),
             ),
         };
         match &mut answer {
-            Ranked::Understood(meaning) => meaning.assumptions.extend(self.client.take_notes()),
-            Ranked::Clarify(question, _) => question.not_understood.extend(self.client.take_notes()),
+            Interpretation::Understood(meaning) => {
+                meaning.assumptions.extend(self.client.take_notes().into_iter().map(Note::remark))
+            }
+            Interpretation::Clarify(question, _) => question.not_understood.extend(self.client.take_notes()),
         }
         Ok(answer)
     }
@@ -354,7 +287,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
                 .push(Box::new(move |exchange| observer(&Event::Exchange(exchange.clone())))),
             Setting::WithoutDomains => self.knows_domains = false,
             Setting::LongerAnswers => self.client.may_lengthen = true,
-            Setting::WithoutSecondReader => (self.built_in, self.is_alone) = (None, true),
+            Setting::WithoutSecondReader => (self.built_in, self.is_scored) = (None, true),
             Setting::Temperature(temperature) => self.client.temperature = Some(temperature),
             Setting::SmartLlm => self.writes_in_stages = true,
         }
@@ -377,13 +310,8 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         if !self.knows_domains {
             asked.request = scene::with_all_skills(&asked.request);
         }
-        let (messages, schema) = match &self.prompts {
-            Some(prompts) => (
-                script::messages(&asked, &self.wording, prompts, self.knows_domains),
-                script::schema(&asked.request, prompts),
-            ),
-            None => (script::earlier_messages(&asked, &self.wording), script::earlier_schema()),
-        };
+        let messages = script::messages(&asked, &self.wording, &self.prompts, self.knows_domains);
+        let schema = script::schema(&asked.request, &self.prompts);
         let read = |text: &str| {
             let script = script::decode(text, &asked.request)?;
             let errors = check(&script);
@@ -403,18 +331,13 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         time: Duration,
         cancel: &AtomicBool,
     ) -> Result<Vec<Vec<usize>>, LmError> {
-        let prompts = self.prompts.clone().ok_or_else(|| {
-            LmError::Configuration(
-                "cassettes recorded by earlier releases cannot be used to order plans".to_owned(),
-            )
-        })?;
         let query = Query {
-            messages: order_of_plans::messages(plans, &prompts),
+            messages: order_of_plans::messages(plans, &self.prompts),
             schema: ("order", order_of_plans::schema(plans.len())),
             subject: Subject { items: plans.to_vec(), ..Subject::default() },
         };
         let read = |text: &str| {
-            let order = order_of_plans::read(text, plans.len(), prompts.style.format)?;
+            let order = order_of_plans::read(text, plans.len())?;
             let errors = check(&order);
             if errors.is_empty() { Ok(order) } else { Err(errors) }
         };

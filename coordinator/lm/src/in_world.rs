@@ -16,17 +16,16 @@ use crate::world::chat::second_reader::SecondReader;
 use crate::world::chat::subject;
 use crate::world::chat::verification::{self, Trust};
 use crate::world::completeness::{Checked, DISPUTED};
-use crate::world::dialogue::Ranked;
-use crate::world::{Meaning, WorldRequest};
+use crate::world::{Interpretation, Meaning, WorldRequest};
 use crate::{ChatModel, LmError};
 
 enum Reading {
-    Final(Ranked),
+    Final(Interpretation),
     /// Only its words are in doubt, which no repair mends. It has its `meaning` if the model verifies the `commands`.
     ToVerify {
         commands: String,
         meaning: Box<Meaning>,
-        otherwise: Checked<Ranked>,
+        otherwise: Checked<Interpretation>,
     },
 }
 
@@ -38,19 +37,19 @@ fn reading(
     probabilities: &Probabilities,
 ) -> Result<Checked<Reading>, Vec<String>> {
     let checked = prompt.read(text, probabilities, Trust::Unverified)?;
-    if checked.flaws() == 0 || prompt.is_legacy() || prompt.is_scored {
+    if checked.flaws() == 0 || prompt.is_scored {
         return Ok(checked.map(Reading::Final));
     }
-    if matches!(&checked.answer, Ranked::Understood(meaning) if grammar.confirms(meaning)) {
+    if matches!(&checked.answer, Interpretation::Understood(meaning) if grammar.confirms(meaning)) {
         return Ok(Checked::whole(Reading::Final(checked.answer)));
     }
-    if !prompt.style.is_large()
+    if !prompt.profile.is_large()
         && probabilities.is_reliable()
         && grammar.sure().is_none()
         && let Some(commands) = verification::commands(text)
         && let verified = prompt.read(text, probabilities, Trust::Verified)?
         && verified.flaws() == 0
-        && let Ranked::Understood(meaning) = verified.answer
+        && let Interpretation::Understood(meaning) = verified.answer
     {
         return Ok(Checked::whole(Reading::ToVerify {
             commands,
@@ -66,8 +65,8 @@ impl<T: Transport> ChatModel<T> {
         &mut self,
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
-    ) -> Result<Said<Ranked>, LmError> {
-        let prompt = Prompt::new(request, self.wording.allocate, self.is_scored(), self.style());
+    ) -> Result<Said<Interpretation>, LmError> {
+        let prompt = Prompt::new(request, self.wording.allocate, self.is_scored, self.profile());
         let grammar = SecondReader::new(request);
         let objections = std::mem::take(&mut self.objections);
         let query = Query {
@@ -96,9 +95,9 @@ impl<T: Transport> ChatModel<T> {
             Reading::ToVerify { commands, mut meaning, otherwise } => {
                 if self.verifies(request.instruction, &commands, deadline, cancel)? {
                     meaning.assumptions.push(
-                        Assumption::Hint.encode(format!("the chat model interpreted it as \"{commands}\"")),
+                        Assumption::Hint.note(format!("the chat model interpreted it as \"{commands}\"")),
                     );
-                    Checked::whole(Ranked::Understood(*meaning))
+                    Checked::whole(Interpretation::Understood(*meaning))
                 } else {
                     otherwise
                 }
@@ -125,18 +124,23 @@ impl<T: Transport> ChatModel<T> {
             },
         };
         let read = |text: &str, probabilities: &Probabilities| Ok(verification::is_sure(text, probabilities));
-        match self.insist_with_probabilities(query, deadline, cancel, &read) {
+        match self.insist_with(query, deadline, cancel, (&read, &|_| None)) {
             Err(LmError::Cancelled) => Err(LmError::Cancelled),
             said => Ok(matches!(said, Ok(Said::Answer(true)))),
         }
     }
 
     /// The meaning to act on, or a question that offers the model's reading and then the grammar's.
-    fn settled(&mut self, mut checked: Checked<Ranked>, grammar: &SecondReader<'_>, assume: bool) -> Ranked {
-        let grammar = self.has_second_reader().then_some(grammar);
+    fn settled(
+        &mut self,
+        mut checked: Checked<Interpretation>,
+        grammar: &SecondReader<'_>,
+        assume: bool,
+    ) -> Interpretation {
+        let grammar = self.built_in.is_some().then_some(grammar);
         let mut meaning = match checked.answer.clone() {
-            Ranked::Understood(meaning) => meaning,
-            Ranked::Clarify(question, mut readings) => {
+            Interpretation::Understood(meaning) => meaning,
+            Interpretation::Clarify(question, mut readings) => {
                 if let Some(grammar) = grammar {
                     for reading in &mut readings {
                         grammar.order(&mut reading.steps);
@@ -144,13 +148,13 @@ impl<T: Transport> ChatModel<T> {
                     }
                     readings.extend(grammar.sure().cloned());
                 }
-                return Ranked::offering(question, readings);
+                return Interpretation::offering(question, readings);
             }
         };
         if let Some(grammar) = grammar {
             grammar.order(&mut meaning.steps);
         }
-        let rival = grammar.and_then(|grammar| grammar.rival(&meaning, self.style().profile));
+        let rival = grammar.and_then(|grammar| grammar.rival(&meaning, self.profile()));
         if rival.is_some() {
             checked.doubts.push(DISPUTED.to_owned());
         } else if grammar.is_some_and(|grammar| grammar.sure().is_some()) {
@@ -161,8 +165,8 @@ impl<T: Transport> ChatModel<T> {
         }
         meaning.assumptions.extend(checked.assumptions());
         match checked.question(grammar.is_none()).filter(|_| !assume) {
-            Some(question) => Ranked::offering(question, [meaning].into_iter().chain(rival)),
-            None => Ranked::Understood(meaning),
+            Some(question) => Interpretation::offering(question, [meaning].into_iter().chain(rival)),
+            None => Interpretation::Understood(meaning),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Language models behind one trait: the built-in model and a chat-completions client.
 //!
-//! These items are meant for users:
+//! The main items:
 //!
 //! - [`LanguageModel`], the trait, and [`from_spec`], which makes the model that `--lm` names from [`Options`].
 //! - [`Offline`], the built-in model, and [`ChatModel`], the client.
@@ -40,57 +40,50 @@ mod text;
 mod weights;
 pub mod world;
 
-// The released paths.
-pub use household::{built_in as offline, chat as modules, decode, script, single_prompt as prompt};
-pub use models::{cassette, fallback, http, spec};
-pub use reading::{answer, request};
-
 pub use chat::ChatModel;
 pub use household::built_in::Offline;
+pub use household::built_in::common_sense::{doubts, with_common_sense};
+pub use household::built_in::nouns::named_types;
+pub use household::built_in::parsed::Constraints;
+pub use household::built_in::robots::named_robots;
+pub use household::built_in::squash;
 pub use household::chat::Prompts;
+pub use household::decode::decode;
+pub use household::placements::named_placements;
+pub use household::script;
 pub use household::script::{Allotted, Script, ScriptRequest, ScriptStep};
-pub use household::single_prompt::Wording;
+pub use household::{HouseholdRequest, Needs, SubtaskPlanner};
+pub use lamma_chat::client::refusal_note;
 pub use lamma_chat::extra::Extra;
 pub use lamma_chat::models::models;
+pub use lamma_chat::secret::{has_secret, without_secrets};
 pub use lamma_chat::usage::{Ledger, Spent, Usage};
 pub use models::fallback::Fallback;
 pub use models::overheard::{Call, Overheard};
 pub use models::probe::{Abilities, Schemas, probe};
 pub use models::spec::{Options, from_spec};
-pub use reading::answer::{Answer, Ban, Clarification, Decomposition, LmError, Subtask};
+pub use models::{cassette, http, stored};
+pub use prompting::checks::switch_off_checks;
+pub use prompting::profile::Profile;
+pub use prompting::setting::Setting;
+pub use prompting::transcript::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
+pub use prompting::wording::Wording;
+pub use reading::answer::{Answer, Clarification, Decomposition, LmError, Provenance, Subtask};
+pub use reading::assumption::{Assumption, Note};
+pub use reading::rejection::Rejection;
 pub use reading::request::{ObjectView, Request, RobotView};
-
-/// For the other crates of the workspace; no part of the API.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::household::built_in::common_sense::{doubts, with_common_sense};
-    pub use crate::household::built_in::instruments::Instrument;
-    pub use crate::household::built_in::nouns::named_types;
-    pub use crate::household::built_in::parsed::{Constraints, Prohibition};
-    pub use crate::household::built_in::robots::named_robots;
-    pub use crate::household::placements::named_placements;
-    pub use crate::household::{HouseholdAnswer, HouseholdRequest, Needs, SubtaskPlanner, Supplement};
-    pub use crate::models::spec::{has_earlier_baseline, must_answer_fully};
-    pub use crate::prompting::checks::switch_off_checks;
-    pub use crate::prompting::setting::Setting;
-    pub use crate::prompting::transcript::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
-    pub use crate::reading::assumption::{Assumption, Note};
-    pub use crate::reading::rejection::Rejection;
-    pub use crate::reading::stand_in::StandIn;
-    pub use crate::world::built_in::grammar::{Heard, Question, is_correction, read, read_back, samples};
-    pub use crate::world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
-    pub use crate::world::dialogue::correction::{corrected, may_correct};
-    pub use crate::world::dialogue::follow_up::{back, only_names, same_for};
-    pub use crate::world::dialogue::reader::{is_prohibition, rank};
-    pub use crate::world::dialogue::turn::{Delay, FollowUp, Turn};
-    pub use crate::world::dialogue::{Ranked, forbidden};
-    pub use crate::world::effects::is_only_added;
-    pub use crate::world::extent::{Extent, Stay, Times};
-    pub use crate::world::meaning::{MOST_READINGS, step};
-    pub use crate::world::same_robot::{Follows, has_no_subject};
-    pub use lamma_chat::client::refusal_note;
-    pub use lamma_chat::secret::{has_secret, without_secrets};
-}
+pub use reading::restrictions::{Ban, Instrument, Prohibition, Restrictions};
+pub use reading::stand_in::StandIn;
+pub use world::built_in::grammar::{Heard, Question, read, read_back, samples};
+pub use world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
+pub use world::dialogue::correction::{corrected, may_correct};
+pub use world::dialogue::follow_up::{back, only_names, same_for};
+pub use world::dialogue::reader::is_prohibition;
+pub use world::dialogue::turn::{Delay, FollowUp, Turn};
+pub use world::effects::is_only_added;
+pub use world::extent::{Extent, Stay, Times};
+pub use world::meaning::{MOST_READINGS, step};
+pub use world::same_robot::{Follows, has_no_subject};
 
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -100,42 +93,17 @@ pub trait LanguageModel: Send {
     /// A name for the event log: `offline`, `openai gpt-4o`.
     fn name(&self) -> String;
 
-    /// Decomposes the instruction. Returns within the request's deadline, or soon after `cancel` is set.
-    fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError>;
+    /// Reads an instruction in the household. Returns within the request's deadline, or soon after `cancel` is set.
+    fn decompose(&mut self, asked: &HouseholdRequest<'_>, cancel: &AtomicBool) -> Result<Answer, LmError>;
 
-    /// As `decompose`, and also returns deadlines and prohibitions for single robots. By default the grammar
-    /// finds those.
-    #[doc(hidden)]
-    fn read_household(
-        &mut self,
-        asked: &internal::HouseholdRequest<'_>,
-        cancel: &AtomicBool,
-    ) -> Result<internal::HouseholdAnswer, LmError> {
-        Ok((self.decompose(asked.request, cancel)?, internal::Supplement::of(asked.constraints)))
-    }
-
-    /// Reads an instruction in any PDDL world. By default its words are matched with the world's names.
+    /// Reads an instruction in any PDDL world.
     fn interpret(
         &mut self,
         request: &world::WorldRequest<'_>,
         cancel: &AtomicBool,
-    ) -> Result<world::Interpretation, LmError> {
-        let _ = cancel;
-        Ok(internal::rank(request).into())
-    }
-
-    /// As `interpret`, and also returns the candidate readings that a question offers.
-    #[doc(hidden)]
-    fn rank(
-        &mut self,
-        request: &world::WorldRequest<'_>,
-        cancel: &AtomicBool,
-    ) -> Result<internal::Ranked, LmError> {
-        self.interpret(request, cancel).map(Into::into)
-    }
+    ) -> Result<world::Interpretation, LmError>;
 
     /// Drafts the `[names]` and `[phrases]` of a world's `world.toml`. Only chat models can.
-    #[doc(hidden)]
     fn glossary(
         &mut self,
         vocabulary: &world::Vocabulary,
@@ -150,14 +118,12 @@ pub trait LanguageModel: Send {
     }
 
     /// What the built-in model has done in this model's place, in the last reading.
-    #[doc(hidden)]
-    fn stand_in(&self) -> Option<internal::StandIn> {
+    fn stand_in(&self) -> Option<StandIn> {
         None
     }
 
     /// Changes how a chat model is asked.
-    #[doc(hidden)]
-    fn adjust(&mut self, setting: internal::Setting) {
+    fn adjust(&mut self, setting: Setting) {
         let _ = setting;
     }
 

@@ -1,21 +1,22 @@
-//! Read-only views of the coordinator's `Work` and `WorkDone`, from which a run records what each of the paper's six
+//! Read-only views of the coordinator's `Work` and `Done`, from which a run records what each of the paper's six
 //! modules was given and has answered. A *job* here is work for a thread.
 
 use lamma_planning::auction::Progress;
 use lamma_planning::mission::result::Origin;
 use lamma_planning::plan::allocation::NoAllocation;
 use lamma_planning::plan::team_plan::TeamPlan;
-use lamma_protocol::internal::Answer;
+use lamma_protocol::message::Answer;
+use lamma_protocol::message::Call;
 use lamma_protocol::record::Awarded;
 
 use crate::language::question::Reply;
-use crate::machine::work::{Done, Work, WorkDone, WorkKind};
+use crate::machine::work::{Done, Work};
 
 /// What a job of planning has produced.
 #[derive(Debug)]
 pub enum Product<'a> {
-    /// A round of calls for bids: each member's index, and the text of its call.
-    Calls(&'a [(usize, String)]),
+    /// A round of calls for bids: each member's index, and its call.
+    Calls(&'a [(usize, Call)]),
     /// The auction's result.
     Allocated(Allocated<'a>),
     /// The proof that the goal is out of reach.
@@ -58,15 +59,15 @@ impl Allocated<'_> {
 
 /// The bids that a job brings to the auction, in the order of the last [`Product::Calls`].
 pub fn bids(work: &Work) -> &[Answer] {
-    match &work.0 {
-        WorkKind::Resume(_, bids) => bids,
+    match work {
+        Work::Resume(_, bids) => bids,
         _ => &[],
     }
 }
 
 /// What a job has produced, if it was one of planning.
-pub fn product(done: &WorkDone) -> Option<Product<'_>> {
-    Some(match &done.0 {
+pub fn product(done: &Done) -> Option<Product<'_>> {
+    Some(match done {
         Done::Resumed(Progress::Calls(_, calls)) => Product::Calls(calls),
         Done::Resumed(Progress::Done(Ok(planned))) => Product::Allocated(Allocated {
             awards: &planned.awards,

@@ -185,7 +185,7 @@ pub fn sigmoid(x: f32) -> f32 {
 }
 
 /// The network's bend: x times how likely a normal number is below it, nearly.
-pub fn gelu(x: &mut [f32]) {
+pub(crate) fn gelu(x: &mut [f32]) {
     for x in x {
         *x *= sigmoid(1.595_769 * (*x + 0.044_715 * *x * *x * *x));
     }

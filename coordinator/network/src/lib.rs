@@ -1,7 +1,6 @@
 //! The tokenizer and the neural network of the built-in language model. Internal to lamma, and no interface.
 //!
 //! It is a crate of its own so that a debug build can optimise the arithmetic alone.
-#![doc(hidden)]
 
 pub mod algebra;
 pub mod network;

@@ -111,11 +111,11 @@ impl Parts {
 
 /// The sizes of the network.
 pub const WIDTH: usize = 384;
-pub const LAYERS: usize = 6;
+pub(crate) const LAYERS: usize = 6;
 /// How many tokens it reads at once.
 pub const LONGEST: usize = 128;
 /// The width in which things are compared.
-pub const NARROW: usize = 96;
+pub(crate) const NARROW: usize = 96;
 /// What things have to do with each other: lying in, coming before, being done by.
 pub const RELATIONS: usize = 3;
 

@@ -1,13 +1,12 @@
 //! From a goal to a team's plan: the [`auction`] with its allocators and improvers, and the proofs that there is none.
 //!
 //! Internal to lamma. `lamma-coordinator` re-exports what users may rely on.
-#![allow(missing_docs, reason = "most public items only serve the coordinator's other crates")]
 
 pub mod auction;
 pub mod conduct;
 pub mod mission;
 pub mod operations;
-pub mod optimise;
+mod optimise;
 pub mod plan;
 pub mod proof;
 pub mod team;

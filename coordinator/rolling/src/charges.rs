@@ -54,12 +54,12 @@ impl Charges {
     }
 
     /// The highest level that a robot of a member's kind had at first.
-    pub fn usual_level(&self, member: usize) -> f64 {
+    pub(crate) fn usual_level(&self, member: usize) -> f64 {
         self.usual.get(&member).copied().unwrap_or(f64::NEG_INFINITY)
     }
 
     /// What a recharge can do for a robot whose battery has stopped at this level.
-    pub fn limits(&self, site: &Site, robot: RobotId, ceiling: Option<f64>) -> Limits {
+    pub(crate) fn limits(&self, site: &Site, robot: RobotId, ceiling: Option<f64>) -> Limits {
         let Some(battery) = &site.graph(robot).battery else { return Limits::default() };
         let floor = self.floor(site, robot, battery);
         let charge = |level: f64| policy_of(site, robot).charge(level - floor, 0.0);
@@ -72,7 +72,7 @@ impl Charges {
     }
 
     /// Begins an epoch. `begun` has, by member, how many steps of the last one have begun.
-    pub fn restart(
+    pub(crate) fn restart(
         &mut self,
         semantics: Semantics<'_>,
         site: &Site,
@@ -94,26 +94,32 @@ impl Charges {
     }
 
     /// Forgets the steps that have ended.
-    pub fn follow(&mut self, done: impl Fn(usize) -> usize) {
+    pub(crate) fn follow(&mut self, done: impl Fn(usize) -> usize) {
         self.pending.retain(|&member, steps| {
             steps.retain(|step| step.count > done(member));
             !steps.is_empty()
         });
     }
 
-    pub fn retain_carried(&mut self, still_runs: impl Fn(usize) -> bool) {
+    pub(crate) fn retain_carried(&mut self, still_runs: impl Fn(usize) -> bool) {
         self.carried.retain(|&member, _| still_runs(member));
     }
 
     /// Takes note of steps that have just been committed for a member, and have taken so much off its level.
-    pub fn note(&mut self, member: usize, count: usize, used: f64, is_full: bool) {
+    pub(crate) fn note(&mut self, member: usize, count: usize, used: f64, is_full: bool) {
         if is_full || used > 0.0 {
             self.pending.entry(member).or_default().push(Pending { count, used, is_full });
         }
     }
 
     /// The same for a robot's steps before which it had this level.
-    pub fn note_since(&mut self, site: &Site, projection: &Projection, robot: RobotId, before: Option<f64>) {
+    pub(crate) fn note_since(
+        &mut self,
+        site: &Site,
+        projection: &Projection,
+        robot: RobotId,
+        before: Option<f64>,
+    ) {
         let Some((before, after)) = before.zip(site.level(robot, &projection.state)) else { return };
         let is_full =
             after > before && site.graph(robot).battery.as_ref().is_some_and(|it| covers(after, it.full()));
@@ -140,7 +146,7 @@ impl Charges {
     }
 
     /// A robot's charge in the state after all committed steps; infinite without a battery.
-    pub fn charge(&self, site: &Site, robot: RobotId, state: &WorldState) -> f64 {
+    pub(crate) fn charge(&self, site: &Site, robot: RobotId, state: &WorldState) -> f64 {
         let Some(battery) = &site.graph(robot).battery else { return f64::INFINITY };
         let Some(level) = battery.level(site.name(robot), state) else { return 0.0 };
         let pending = self.unended(site.member(robot));
@@ -148,7 +154,7 @@ impl Charges {
     }
 
     /// A robot's charge with a full battery.
-    pub fn range(&self, site: &Site, robot: RobotId) -> Option<f64> {
+    pub(crate) fn range(&self, site: &Site, robot: RobotId) -> Option<f64> {
         let battery = site.graph(robot).battery.as_ref()?;
         Some(policy_of(site, robot).charge(site.full_level(robot) - self.floor(site, robot, battery), 0.0))
     }

@@ -464,7 +464,7 @@ impl ProjectedFloor<'_> {
     }
 
     /// The visits of an agenda that finish jobs which have begun.
-    pub fn begun_visits(&self, agenda: &[Visit]) -> Vec<Visit> {
+    pub(crate) fn begun_visits(&self, agenda: &[Visit]) -> Vec<Visit> {
         let has_begun = |visit: &&Visit| self.jobs.get(&visit.job).is_some_and(|job| job.begun.is_some());
         agenda
             .iter()
@@ -474,7 +474,7 @@ impl ProjectedFloor<'_> {
             .collect()
     }
 
-    pub fn suppose_begun(&mut self, trial: &mut Trial, robot: RobotId, agenda: &[Visit]) {
+    pub(crate) fn suppose_begun(&mut self, trial: &mut Trial, robot: RobotId, agenda: &[Visit]) {
         for visit in self.begun_visits(agenda) {
             if !self.sequence.has(visit.job) {
                 self.apply_visit(trial, robot, &visit, Mode::Supposed);
@@ -483,7 +483,7 @@ impl ProjectedFloor<'_> {
     }
 
     /// Supposes what is left of a job that only one robot can do, and gives what it uses.
-    pub fn suppose_job(&mut self, trial: &mut Trial, id: JobId) -> Option<Uses> {
+    pub(crate) fn suppose_job(&mut self, trial: &mut Trial, id: JobId) -> Option<Uses> {
         let job = self.jobs.get(&id)?;
         let robot = self.site.robot(job.only_member()?)?;
         let (recipe, done) = job.begun.map_or((0, 0), |begun| (begun.recipe, begun.stages));
@@ -510,7 +510,7 @@ impl ProjectedFloor<'_> {
     }
 
     /// Has any able robot take over from each that is on its way to a hand-over, or waits for one.
-    pub fn suppose_hand_overs(&mut self, trial: &mut Trial) {
+    pub(crate) fn suppose_hand_overs(&mut self, trial: &mut Trial) {
         let open = self.jobs.iter().filter(|(_, job)| job.partner.is_some() && job.begun.is_none());
         for (job, stages) in Vec::from_iter(open.map(|(&id, job)| (id, job.offer.recipes[0].len()))) {
             let stop = dispatch::Stop { place: None, duration: 0.0, energy: 0.0 };

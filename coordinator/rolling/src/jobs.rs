@@ -31,19 +31,19 @@ pub(super) enum Partner {
 }
 
 impl Job {
-    pub fn may_need(&self, member: usize) -> bool {
+    pub(crate) fn may_need(&self, member: usize) -> bool {
         match self.begun {
             Some(begun) => begun.member == member,
             None => self.offer.members.as_ref().is_none_or(|members| members.contains(&member)),
         }
     }
 
-    pub fn only_member(&self) -> Option<usize> {
+    pub(crate) fn only_member(&self) -> Option<usize> {
         self.offer.members.as_ref().filter(|members| members.len() == 1)?.first().copied()
     }
 
     /// The member that waits for it to begin.
-    pub fn waiter(&self) -> Option<usize> {
+    pub(crate) fn waiter(&self) -> Option<usize> {
         match self.partner {
             Some(Partner::Waiting(member)) if self.begun.is_none() => Some(member),
             _ => None,
@@ -74,7 +74,7 @@ impl Deref for Jobs {
 }
 
 impl Jobs {
-    pub fn insert(&mut self, id: JobId, job: Job) {
+    pub(crate) fn insert(&mut self, id: JobId, job: Job) {
         self.by_mission.insert((job.mission, id));
         self.all.insert(id, job);
     }
@@ -86,12 +86,12 @@ impl Jobs {
     }
 
     /// To change anything but its mission.
-    pub fn get_mut(&mut self, id: JobId) -> Option<&mut Job> {
+    pub(crate) fn get_mut(&mut self, id: JobId) -> Option<&mut Job> {
         self.all.get_mut(&id)
     }
 
     /// The same for all.
-    pub fn iter_mut(&mut self) -> impl Iterator<Item = (&JobId, &mut Job)> {
+    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = (&JobId, &mut Job)> {
         self.all.iter_mut()
     }
 
@@ -106,7 +106,7 @@ impl Jobs {
         self.by_mission.iter().map(|(mission, _)| *mission)
     }
 
-    pub fn has_mission(&self, mission: u64) -> bool {
+    pub(crate) fn has_mission(&self, mission: u64) -> bool {
         self.of(mission).next().is_some()
     }
 }

@@ -6,7 +6,6 @@
 //! same way.
 //!
 //! Internal to lamma, and no interface.
-#![doc(hidden)]
 
 mod charges;
 mod closures;

@@ -3,9 +3,8 @@
 //! An `Outage` here is something that cannot be used now, such as a step that hangs. A step's *footprint* is the facts and
 //! numbers that it reads and writes. A hung or long step blocks the steps whose footprints clash with its own.
 
-use lamma_planner::GroundAct;
-use lamma_planner::internal::clash;
 use lamma_planner::timed::Footprint;
+use lamma_planner::{GroundAct, clash};
 
 use super::outage::Outage;
 use super::projection::{Projection, Semantics};
@@ -43,16 +42,16 @@ impl Obstacles {
         self.entries.push((outage, footprint));
     }
 
-    pub fn outages(&self) -> impl Iterator<Item = &Outage> {
+    pub(crate) fn outages(&self) -> impl Iterator<Item = &Outage> {
         self.entries.iter().map(|(outage, _)| outage)
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
     /// The outage that keeps a step from being taken now.
-    pub fn in_way_of(
+    pub(crate) fn in_way_of(
         &self,
         semantics: Semantics<'_>,
         projection: &Projection,
@@ -83,7 +82,7 @@ impl Obstacles {
 
     /// The outage that keeps a step of travel from being taken now. A step that has failed for one robot counts as failing for
     /// all here. A planner may still send another robot that way.
-    pub fn in_way_of_travel(
+    pub(crate) fn in_way_of_travel(
         &self,
         semantics: Semantics<'_>,
         projection: &Projection,

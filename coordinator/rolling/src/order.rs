@@ -12,7 +12,7 @@ pub(super) struct Order(BTreeMap<Target, Vec<(Use, Gate)>>);
 
 impl Order {
     /// The gates of the steps that clash with these uses.
-    pub fn clashing<'a>(&'a self, footprint: &'a Footprint) -> impl Iterator<Item = Gate> {
+    pub(crate) fn clashing<'a>(&'a self, footprint: &'a Footprint) -> impl Iterator<Item = Gate> {
         footprint.iter().flat_map(|(target, how)| {
             let earlier = self.0.get(target).into_iter().flatten();
             earlier.filter(|(other, _)| how.clashes(*other)).map(|(_, gate)| *gate)
@@ -20,14 +20,14 @@ impl Order {
     }
 
     /// Appends a step that may overlap with earlier ones, so that later steps still have to wait for those too.
-    pub fn note(&mut self, footprint: &Footprint, own: Gate) {
+    pub(crate) fn note(&mut self, footprint: &Footprint, own: Gate) {
         for (target, how) in footprint {
             self.0.entry(target.clone()).or_default().push((*how, own));
         }
     }
 
     /// Appends a step, which opens this gate. Gives the gates that it waits behind.
-    pub fn append(&mut self, footprint: &Footprint, own: Gate) -> Vec<Gate> {
+    pub(crate) fn append(&mut self, footprint: &Footprint, own: Gate) -> Vec<Gate> {
         let awaited = latest(self.clashing(footprint).filter(|gate| gate.agent != own.agent));
         for uses in Vec::from_iter(footprint).chunk_by(|a, b| a.0 == b.0) {
             let earlier = self.0.entry(uses[0].0.clone()).or_default();
@@ -54,7 +54,7 @@ pub(super) fn latest(gates: impl IntoIterator<Item = Gate>) -> Vec<Gate> {
 #[cfg(test)]
 mod tests {
     use lamma_pddl::parse_ground_atom;
-    use lamma_planner::internal::clash;
+    use lamma_planner::clash;
     use lamma_protocol::{AgentId, StepIndex};
 
     use super::*;

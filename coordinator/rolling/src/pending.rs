@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::Step;
+use lamma_protocol::message::Step;
 use lamma_protocol::{AgentId, StepIndex};
 
 /// A step that a robot is given.

@@ -12,16 +12,16 @@ use lamma_dispatch::Progress;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, Timing};
-use lamma_planner::internal::{Monitors, Snapshot, UndoLog, clash};
 use lamma_planner::interpreter::{Change, Outcome};
 use lamma_planner::timed::{Footprint, Target, TimedInterpreter};
-use lamma_planner::{GroundAct, GroundAction, Interpreter, Literal, WorldState};
+use lamma_planner::{
+    GroundAct, GroundAction, Interpreter, Literal, Monitors, Snapshot, UndoLog, WorldState, clash,
+};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_planning::team::Team;
 use lamma_planning::team::equipment::Channels;
-use lamma_protocol::internal::Step;
-use lamma_protocol::message::{Act, Gate};
+use lamma_protocol::message::{Act, Gate, Step};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::{Clock, Statics, World};
@@ -49,11 +49,11 @@ pub struct Semantics<'a> {
 
 impl<'a> Semantics<'a> {
     /// Whether time is the number of steps that all robots have taken, as in a world without durations.
-    pub fn counts_steps(self) -> bool {
+    pub(crate) fn counts_steps(self) -> bool {
         self.timing.is_empty()
     }
 
-    pub fn after_steps(self, steps: usize) -> Semantics<'a> {
+    pub(crate) fn after_steps(self, steps: usize) -> Semantics<'a> {
         if self.counts_steps() { Semantics { now: self.now + steps as f64, ..self } } else { self }
     }
 
@@ -64,7 +64,7 @@ impl<'a> Semantics<'a> {
     }
 
     /// Applies the effects of a step's start and end, whatever its conditions say.
-    pub fn force(self, state: &mut WorldState, act: &GroundAct, duration: f64) -> Vec<Change> {
+    pub(crate) fn force(self, state: &mut WorldState, act: &GroundAct, duration: f64) -> Vec<Change> {
         let Ok(action) = self.timed.action(act) else { return Vec::new() };
         let moments = [Moment::Start, Moment::End].into_iter();
         moments.filter_map(|at| self.timed.force(state, &action, at, duration).ok()).collect()
@@ -98,16 +98,16 @@ pub(super) struct Trial {
 }
 
 impl Trial {
-    pub fn of_whole_plan() -> Trial {
+    pub(crate) fn of_whole_plan() -> Trial {
         Trial { is_whole_plan: true, ..Trial::default() }
     }
 
-    pub fn note_spare_steps(&mut self, spare: usize) {
+    pub(crate) fn note_spare_steps(&mut self, spare: usize) {
         self.spare_steps = Some(self.spare_steps.map_or(spare, |known| known.min(spare)));
     }
 
     /// The facts that it has changed.
-    pub fn changed(&self) -> impl Iterator<Item = &GroundAtom> {
+    pub(crate) fn changed(&self) -> impl Iterator<Item = &GroundAtom> {
         self.undo.facts()
     }
 }
@@ -185,29 +185,29 @@ impl Projection {
         }
     }
 
-    pub fn member(&self, name: &Name) -> Option<usize> {
+    pub(crate) fn member(&self, name: &Name) -> Option<usize> {
         self.members.get(name).copied()
     }
 
     /// When the next timed literal happens.
-    pub fn next_literal(&self) -> Option<f64> {
+    pub(crate) fn next_literal(&self) -> Option<f64> {
         self.expiries.values().copied().reduce(f64::min)
     }
 
     /// When a timed literal first changes something that a step uses.
-    pub fn expiry(&self, footprint: &Footprint) -> Option<f64> {
+    pub(crate) fn expiry(&self, footprint: &Footprint) -> Option<f64> {
         footprint.iter().filter_map(|(target, _)| self.expiries.get(target.atom())).copied().reduce(f64::min)
     }
 
     /// The logical time that the committed steps still take, at most.
-    pub fn time_left(&self, is_counted: impl Fn(&Committed) -> bool) -> f64 {
+    pub(crate) fn time_left(&self, is_counted: impl Fn(&Committed) -> bool) -> f64 {
         let first = self.pending.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
         let counted = self.pending.iter().filter(|step| is_counted(step));
         counted.map(|step| step.start + step.duration - first).fold(0.0, f64::max)
     }
 
     /// The same for the steps of each of some missions.
-    pub fn times_left(&self, missions: impl Iterator<Item = u64>) -> BTreeMap<u64, f64> {
+    pub(crate) fn times_left(&self, missions: impl Iterator<Item = u64>) -> BTreeMap<u64, f64> {
         let first = self.pending.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
         let mut times = BTreeMap::from_iter(missions.map(|mission| (mission, 0.0_f64)));
         for step in self.pending.iter() {
@@ -218,13 +218,13 @@ impl Projection {
         times
     }
 
-    pub fn progress(&self, member: usize) -> Progress {
+    pub(crate) fn progress(&self, member: usize) -> Progress {
         let committed = self.ends.get(member).map_or(0, Vec::len);
         Progress { done: self.done.get(member).copied().unwrap_or(0), committed }
     }
 
     /// Takes note of how many steps each member has done.
-    pub fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
+    pub(crate) fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
         (0..).map(AgentId).zip(&mut self.done).for_each(|(agent, own)| *own = done(agent).index());
         self.pending.remove_ended(|step| step.index.index() < self.done[step.agent.index()]);
         self.rules.follow(&self.done);
@@ -233,7 +233,7 @@ impl Projection {
 
     /// Takes over observed facts that concern no rule and no pending or `open` step, and gives those that were news. Otherwise
     /// nothing changes, and the steps have to be replayed.
-    pub fn apply_differences(
+    pub(crate) fn apply_differences(
         &mut self,
         semantics: Semantics<'_>,
         facts: Vec<Literal>,
@@ -255,7 +255,7 @@ impl Projection {
 
     /// Applies the steps that have not `begun` to an observed state, and goes on from there. Gives the state as it was
     /// before; `None`, without any change, if a step fails or the rules have changed.
-    pub fn replay(
+    pub(crate) fn replay(
         &mut self,
         semantics: Semantics<'_>,
         mut state: WorldState,
@@ -303,7 +303,7 @@ impl Projection {
     }
 
     /// What both ends of a step read and write in the projection.
-    pub fn footprint(&self, semantics: Semantics<'_>, act: &GroundAct) -> Option<Footprint> {
+    pub(crate) fn footprint(&self, semantics: Semantics<'_>, act: &GroundAct) -> Option<Footprint> {
         self.footprint_in(semantics, &self.state, act)
     }
 
@@ -327,7 +327,7 @@ impl Projection {
     }
 
     /// A step's footprint in some state, unless it clashes with a step that hangs or is in doubt.
-    pub fn free_footprint(
+    pub(crate) fn free_footprint(
         &self,
         semantics: Semantics<'_>,
         state: &WorldState,
@@ -337,7 +337,7 @@ impl Projection {
     }
 
     /// The projection if steps in doubt have ended after all, or hanging ones never do. The rules have to hold there too.
-    pub fn states_in_doubt(&self, semantics: Semantics<'_>) -> Vec<WorldState> {
+    pub(crate) fn states_in_doubt(&self, semantics: Semantics<'_>) -> Vec<WorldState> {
         // Each step multiplies the combinations. Past the limit, it is tried alone and with all the others.
         let bases = |states: &[WorldState]| {
             let skipped = if states.len() < MOST_COMBINATIONS { 0 } else { states.len() - 1 };
@@ -405,7 +405,7 @@ impl Projection {
     }
 
     /// Takes note of the steps of earlier epochs that later ones may have to wait for.
-    pub fn set_carried_steps(&mut self, semantics: Semantics<'_>, steps: &[(AgentId, GroundAct)]) {
+    pub(crate) fn set_carried_steps(&mut self, semantics: Semantics<'_>, steps: &[(AgentId, GroundAct)]) {
         let watched = steps.iter().filter(|_| self.rules.has_monitors()).filter_map(|(agent, act)| {
             let footprint = self.footprint(semantics, act)?;
             // The state is past the step, so it no longer tells which of its conditional effects happen.
@@ -423,7 +423,7 @@ impl Projection {
 
     /// Whether a step must not overlap with one of an earlier epoch, since it counts on that refill, or a rule reads what both
     /// change. No gate can say so. A robot's own steps keep their order without one.
-    pub fn awaits_carried_step(&self, team: &Team, act: &GroundAct, footprint: &Footprint) -> bool {
+    pub(crate) fn awaits_carried_step(&self, team: &Team, act: &GroundAct, footprint: &Footprint) -> bool {
         if act.args.iter().any(|arg| self.refilling.contains(arg)) {
             return true;
         }
@@ -473,7 +473,7 @@ impl Projection {
 
     /// Applies a step that will be taken back, unless it is impossible. The `assumed` facts count as new too. If a rule
     /// is broken, `is_excused` has the last word, on the state and what is new in it.
-    pub fn suppose(
+    pub(crate) fn suppose(
         &mut self,
         semantics: Semantics<'_>,
         trial: &mut Trial,
@@ -536,7 +536,7 @@ impl Projection {
         self.state.values.get_mut(&function).map(|own| std::mem::replace(own, value))
     }
 
-    pub fn take_back(&mut self, trial: Trial) {
+    pub(crate) fn take_back(&mut self, trial: Trial) {
         trial.undo.revert(&mut self.state);
         if let Some(monitors) = trial.monitors {
             self.rules.restraints.monitors = monitors;
@@ -544,7 +544,7 @@ impl Projection {
     }
 
     /// Gives the steps of a trial to their robots, or to channels of the equipment.
-    pub fn commit(
+    pub(crate) fn commit(
         &mut self,
         team: &Team,
         channels: &Channels,
@@ -603,7 +603,7 @@ impl Projection {
     }
 
     /// The channel with the fewest steps that have not ended.
-    pub fn freest(&self, channels: &Channels) -> Option<AgentId> {
+    pub(crate) fn freest(&self, channels: &Channels) -> Option<AgentId> {
         let pending = |channel: usize| Some(self.ends[channel].len().saturating_sub(self.done[channel]));
         channels.choose(0, pending).map(|channel| AgentId(channel as u16))
     }
@@ -632,7 +632,7 @@ impl Projection {
     }
 
     /// The gate that opens once a member has done all its steps so far.
-    pub fn last_step(&self, agent: AgentId) -> Gate {
+    pub(crate) fn last_step(&self, agent: AgentId) -> Gate {
         Gate { agent, done: StepIndex(self.ends[agent.index()].len() as u32) }
     }
 
@@ -646,7 +646,7 @@ impl Projection {
 /// Plans that rely on their times.
 impl Projection {
     /// The committed steps that have to end before these members take steps with these footprints.
-    pub fn predecessors<'a>(
+    pub(crate) fn predecessors<'a>(
         &self,
         members: &BTreeSet<AgentId>,
         footprints: impl Iterator<Item = &'a Footprint>,
@@ -663,29 +663,29 @@ impl Projection {
     }
 
     /// The logical time at which these gates are open.
-    pub fn end_of(&self, gates: &[Gate]) -> f64 {
+    pub(crate) fn end_of(&self, gates: &[Gate]) -> f64 {
         self.began + self.last_end(gates.iter().copied())
     }
 
     /// The logical time at which the last step ends that has not ended.
-    pub fn latest_end(&self) -> f64 {
+    pub(crate) fn latest_end(&self) -> f64 {
         let pending = self.pending.iter().map(|step| self.end_of_step(step));
         pending.chain(self.carried_ends.iter().copied()).fold(0.0, f64::max)
     }
 
-    pub fn end_of_step(&self, step: &Committed) -> f64 {
+    pub(crate) fn end_of_step(&self, step: &Committed) -> f64 {
         self.began + step.start + step.duration
     }
 
     /// The gates of the pending steps that end after a logical time.
-    pub fn ending_after(&self, time: f64) -> Vec<Gate> {
+    pub(crate) fn ending_after(&self, time: f64) -> Vec<Gate> {
         let late = self.pending.iter().filter(|step| self.end_of_step(step) > time);
         latest(late.map(|step| Gate { agent: step.agent, done: step.index.next() }))
     }
 
     /// Takes the state after a plan that relies on its times. The timed literals up to its `end` are undone, since they have
     /// not happened yet for the other steps.
-    pub fn go_on_from(&mut self, mut state: WorldState, end: f64, monitors: Monitors) {
+    pub(crate) fn go_on_from(&mut self, mut state: WorldState, end: f64, monitors: Monitors) {
         for (fact, _) in self.expiries.iter().filter(|(_, time)| **time <= end) {
             if self.state.facts.contains(fact) {
                 state.facts.insert(fact.clone());
@@ -698,14 +698,14 @@ impl Projection {
     }
 
     /// The rank of the next step that keeps to the clock, which ends at this time.
-    pub fn take_rank(&mut self, end: Time) -> u32 {
+    pub(crate) fn take_rank(&mut self, end: Time) -> u32 {
         self.clocked_until = self.clocked_until.max(end.units());
         self.clocked += 1;
         self.clocked - 1
     }
 
     /// Takes note of a step whose gates are settled already. The gate `own` is not open before it has ended.
-    pub fn commit_timed(&mut self, step: &Committed, own: Gate, footprint: &Footprint) {
+    pub(crate) fn commit_timed(&mut self, step: &Committed, own: Gate, footprint: &Footprint) {
         let act = ground_act(&step.step.act);
         self.order.note(footprint, own);
         self.rules.note(own, self.rules.occurrences(written(footprint), &self.state));

@@ -38,11 +38,11 @@ impl Restrictions {
         all
     }
 
-    pub fn cases(&self) -> Range<usize> {
+    pub(crate) fn cases(&self) -> Range<usize> {
         0..if self.facts.is_empty() { 0 } else { 1 << self.facts.len() }
     }
 
-    pub fn allows(&self, case: usize, edge: &Edge) -> bool {
+    pub(crate) fn allows(&self, case: usize, edge: &Edge) -> bool {
         self.facts.iter().enumerate().all(|(bit, fact)| {
             let holds = case >> bit & 1 == 1;
             edge.restrictions.iter().all(|literal| literal.atom != *fact || literal.holds == holds)
@@ -50,7 +50,7 @@ impl Restrictions {
     }
 
     /// The graph of a robot's case in a state.
-    pub fn graph(&self, robot: &Name, state: &WorldState) -> Option<usize> {
+    pub(crate) fn graph(&self, robot: &Name, state: &WorldState) -> Option<usize> {
         let bits = self.facts.iter().map(|fact| usize::from(state.facts.contains(&personal(fact, robot))));
         let case: usize = bits.enumerate().map(|(bit, value)| value << bit).sum();
         (!self.facts.is_empty()).then_some(self.first_graph + case)

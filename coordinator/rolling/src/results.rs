@@ -45,16 +45,16 @@ impl Results {
     }
 
     /// Whether the step would achieve nothing in this state.
-    pub fn is_done(&self, act: &GroundAct, state: &WorldState) -> bool {
+    pub(crate) fn is_done(&self, act: &GroundAct, state: &WorldState) -> bool {
         self.0.get(&act.action).is_some_and(|result| result.holds(act, state))
     }
 
     /// The same in all later states.
-    pub fn is_done_for_good(&self, act: &GroundAct, state: &WorldState) -> bool {
+    pub(crate) fn is_done_for_good(&self, act: &GroundAct, state: &WorldState) -> bool {
         self.0.get(&act.action).is_some_and(|result| result.is_permanent && result.holds(act, state))
     }
 
-    pub fn has_permanent(&self) -> bool {
+    pub(crate) fn has_permanent(&self) -> bool {
         self.0.values().any(|result| result.is_permanent)
     }
 }

@@ -17,8 +17,7 @@ use lamma_dispatch::{
 };
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::internal::Monitors;
-use lamma_planner::{GroundAct, Literal, WorldState};
+use lamma_planner::{GroundAct, Literal, Monitors, WorldState};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::operations::{Errand, Offer, Stage, Survey};
 use lamma_planning::plan::team_plan::ground_act;

@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom};
-use lamma_pddl::internal::{Constraint, Formula, Phase};
-use lamma_planner::internal::{Monitor, Monitors, Snapshot};
+use lamma_pddl::{Constraint, Formula, Name, Phase};
 use lamma_planner::interpreter::Change;
-use lamma_planner::{GroundAct, WorldState};
+use lamma_planner::{GroundAct, Monitor, Monitors, Snapshot, WorldState};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::constraints::only_forbids;
 use lamma_protocol::AgentId;
@@ -85,23 +83,23 @@ impl Rules {
         Rules { restraints, may_oblige, has_time_bound, scope, ..Rules::default() }
     }
 
-    pub fn obligations(&self) -> Obligations {
+    pub(crate) fn obligations(&self) -> Obligations {
         Obligations::of(&self.restraints.monitors)
     }
 
-    pub fn next_due(&self) -> Option<f64> {
+    pub(crate) fn next_due(&self) -> Option<f64> {
         self.has_time_bound.then(|| next_due(&self.restraints.monitors)).flatten()
     }
 
     /// The monitors that the arbiter has too.
-    pub fn lasting_monitors(&self) -> Monitors {
+    pub(crate) fn lasting_monitors(&self) -> Monitors {
         let mut monitors = self.restraints.monitors.clone();
         monitors.remove(INVARIANTS);
         monitors
     }
 
     /// Whether these monitors follow the same formulas.
-    pub fn are_those_of(&self, other: &Restraints) -> bool {
+    pub(crate) fn are_those_of(&self, other: &Restraints) -> bool {
         self.restraints
             .monitors
             .iter()
@@ -109,17 +107,17 @@ impl Rules {
             .eq(other.monitors.iter().map(Monitor::formulas))
     }
 
-    pub fn has_monitors(&self) -> bool {
+    pub(crate) fn has_monitors(&self) -> bool {
         !self.restraints.monitors.is_empty()
     }
 
-    pub fn forbid(&self, GroundAct { action, args }: &GroundAct) -> bool {
+    pub(crate) fn forbid(&self, GroundAct { action, args }: &GroundAct) -> bool {
         let bans = &self.restraints.bans;
         !bans.is_empty() && bans.iter().any(|ban| ban.forbids(&Act::new(action, args)))
     }
 
     /// Where the rules read these facts and numbers.
-    pub fn occurrences<'a>(
+    pub(crate) fn occurrences<'a>(
         &self,
         atoms: impl Iterator<Item = &'a GroundAtom>,
         state: &WorldState,
@@ -128,14 +126,14 @@ impl Rules {
     }
 
     /// Whether a state, in which these facts and numbers are new, breaks a rule.
-    pub fn are_broken_by(&self, now: Snapshot<'_>, changed: &[GroundAtom]) -> bool {
+    pub(crate) fn are_broken_by(&self, now: Snapshot<'_>, changed: &[GroundAtom]) -> bool {
         // The monitors only ask what has changed, and not how.
         let change = Change { added: changed.to_vec(), ..Change::default() };
         self.restraints.monitors.would_break(now, &change).is_some()
     }
 
     /// For each member, the gate of its last step that one with these occurrences must not overlap with.
-    pub fn related(&self, occurrences: &[Occurrence], state: &WorldState) -> Vec<Gate> {
+    pub(crate) fn related(&self, occurrences: &[Occurrence], state: &WorldState) -> Vec<Gate> {
         let mut gates: Vec<Gate> = Vec::new();
         for (gate, earlier) in self.pending.iter().rev().filter(|_| !occurrences.is_empty()) {
             let is_covered = gates.iter().any(|later| later.agent == gate.agent);
@@ -147,7 +145,7 @@ impl Rules {
     }
 
     /// The members with a step of an earlier epoch that one with these occurrences must not overlap with.
-    pub fn related_carried(&self, occurrences: &[Occurrence], state: &WorldState) -> Vec<AgentId> {
+    pub(crate) fn related_carried(&self, occurrences: &[Occurrence], state: &WorldState) -> Vec<AgentId> {
         let related =
             self.carried.iter().filter(|(_, earlier)| self.are_related(earlier, occurrences, state));
         related.map(|(agent, _)| *agent).collect()
@@ -158,14 +156,14 @@ impl Rules {
     }
 
     /// Appends a step, which opens this gate.
-    pub fn note(&mut self, own: Gate, occurrences: Vec<Occurrence>) {
+    pub(crate) fn note(&mut self, own: Gate, occurrences: Vec<Occurrence>) {
         if !occurrences.is_empty() {
             self.pending.push((own, occurrences));
         }
     }
 
     /// Forgets the steps that have ended, given how many each member has done.
-    pub fn follow(&mut self, done: &[usize]) {
+    pub(crate) fn follow(&mut self, done: &[usize]) {
         self.pending.retain(|(gate, _)| gate.done.index() > done[gate.agent.index()]);
     }
 }

@@ -6,9 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Domain, GroundAtom, Term, TypedName};
-use lamma_pddl::internal::{Constraint, Formula, normalised, reads};
+use lamma_pddl::{Constraint, Formula, Name, normalised, reads};
 use lamma_planner::WorldState;
 
 #[derive(Clone, Debug)]
@@ -84,7 +83,7 @@ impl Scope {
     }
 
     /// Where the rules read a fact or number. The state has the static facts.
-    pub fn occurrences(&self, atom: &GroundAtom, state: &WorldState) -> Vec<Occurrence> {
+    pub(crate) fn occurrences(&self, atom: &GroundAtom, state: &WorldState) -> Vec<Occurrence> {
         let occurrence = |&leaf: &usize| {
             let mut binding = Binding::new();
             let matches = self.leaves[leaf].args.iter().zip(&atom.args).all(|(arg, object)| match arg {
@@ -97,7 +96,7 @@ impl Scope {
     }
 
     /// Whether one instance of a rule may read both.
-    pub fn are_related(&self, a: &Occurrence, b: &Occurrence, state: &WorldState) -> bool {
+    pub(crate) fn are_related(&self, a: &Occurrence, b: &Occurrence, state: &WorldState) -> bool {
         let matters_with = |own: &Occurrence, other: &Occurrence| {
             let leaf = &self.leaves[own.leaf];
             let mut binding = own.binding.clone();
@@ -248,8 +247,7 @@ impl Builder<'_> {
 
 #[cfg(test)]
 mod tests {
-    use lamma_pddl::internal::parse_constraint;
-    use lamma_pddl::{Source, parse_domain, parse_ground_atom};
+    use lamma_pddl::{Source, parse_constraint, parse_domain, parse_ground_atom};
 
     use super::*;
 

@@ -27,7 +27,7 @@ impl Uses {
 pub(super) struct Sequence(Vec<(JobId, u64, Uses)>);
 
 impl Sequence {
-    pub fn jobs(&self) -> impl Iterator<Item = JobId> {
+    pub(crate) fn jobs(&self) -> impl Iterator<Item = JobId> {
         self.0.iter().map(|(job, ..)| *job)
     }
 
@@ -36,14 +36,14 @@ impl Sequence {
     }
 
     /// Adds a job, and gives those of other missions that it has to wait for.
-    pub fn push(&mut self, job: JobId, mission: u64, uses: Uses) -> Vec<JobId> {
+    pub(crate) fn push(&mut self, job: JobId, mission: u64, uses: Uses) -> Vec<JobId> {
         let earlier = self.0.iter().filter(|(_, other, used)| *other != mission && uses.clashes(used));
         let earlier = earlier.map(|(job, ..)| *job).collect();
         self.0.push((job, mission, uses));
         earlier
     }
 
-    pub fn retain<T>(&mut self, jobs: &BTreeMap<JobId, T>) {
+    pub(crate) fn retain<T>(&mut self, jobs: &BTreeMap<JobId, T>) {
         self.0.retain(|(job, ..)| jobs.contains_key(job));
     }
 

@@ -70,7 +70,7 @@ impl Site {
         }
     }
 
-    pub fn map(&self) -> &Map {
+    pub(crate) fn map(&self) -> &Map {
         &self.survey.structure.map
     }
 
@@ -79,7 +79,7 @@ impl Site {
     }
 
     /// The robots among some members. The jobs of one enquiry share their set, which may be a large part of the team.
-    pub fn robots_among(&mut self, members: &Arc<BTreeSet<usize>>) -> Arc<BTreeSet<RobotId>> {
+    pub(crate) fn robots_among(&mut self, members: &Arc<BTreeSet<usize>>) -> Arc<BTreeSet<RobotId>> {
         if self.last_set.0 != *members {
             let robots = members.iter().filter_map(|&member| self.robot(member)).collect();
             self.last_set = (members.clone(), Arc::new(robots));
@@ -87,11 +87,11 @@ impl Site {
         self.last_set.1.clone()
     }
 
-    pub fn robot_ids(&self) -> impl Iterator<Item = RobotId> + use<> {
+    pub(crate) fn robot_ids(&self) -> impl Iterator<Item = RobotId> + use<> {
         (0..self.survey.robots.len()).map(RobotId)
     }
 
-    pub fn member(&self, robot: RobotId) -> usize {
+    pub(crate) fn member(&self, robot: RobotId) -> usize {
         self.survey.robots[robot.0].0
     }
 
@@ -99,7 +99,7 @@ impl Site {
         &self.survey.robots[robot.0].1
     }
 
-    pub fn graph(&self, robot: RobotId) -> &Graph {
+    pub(crate) fn graph(&self, robot: RobotId) -> &Graph {
         &self.map().graphs[self.map().graph_of[robot.0]]
     }
 
@@ -108,37 +108,37 @@ impl Site {
         self.graph(robot).battery.as_ref()?.level(self.name(robot), state)
     }
 
-    pub fn full_level(&self, robot: RobotId) -> f64 {
+    pub(crate) fn full_level(&self, robot: RobotId) -> f64 {
         self.full_levels[self.map().graph_of[robot.0]]
     }
 
-    pub fn start_level(&self, robot: RobotId) -> f64 {
+    pub(crate) fn start_level(&self, robot: RobotId) -> f64 {
         self.start_levels[self.map().graph_of[robot.0]]
     }
 
     /// The refill at which a robot is docked in a state.
-    pub fn dock_of(&self, robot: RobotId, state: &WorldState) -> Option<&Refill> {
+    pub(crate) fn dock_of(&self, robot: RobotId, state: &WorldState) -> Option<&Refill> {
         let battery =
             self.graph(robot).battery.as_ref().filter(|_| !self.map().roles.docking.actions.is_empty());
         battery?.dock_of(self.name(robot), state)
     }
 
     /// The dispatcher's place for an anonymous fact.
-    pub fn cell(&self, fact: &GroundAtom) -> Option<dispatch::Place> {
+    pub(crate) fn cell(&self, fact: &GroundAtom) -> Option<dispatch::Place> {
         Some(self.cell_of(self.map().place(fact)?))
     }
 
-    pub fn cell_of(&self, place: Place) -> dispatch::Place {
+    pub(crate) fn cell_of(&self, place: Place) -> dispatch::Place {
         self.cells[place]
     }
 
     /// The names of a cell's objects, for a message.
-    pub fn name_of(&self, cell: dispatch::Place) -> String {
+    pub(crate) fn name_of(&self, cell: dispatch::Place) -> String {
         Vec::from_iter(self.map().objects(Place(cell)).map(Name::as_str)).join(" ")
     }
 
     /// A dispatcher for this map, without jobs.
-    pub fn dispatcher(&self) -> Dispatcher {
+    pub(crate) fn dispatcher(&self) -> Dispatcher {
         let map = self.map();
         let (capacity, zones) = map.capacities(&self.cells);
         let mut graphs = Vec::from_iter((0..map.graphs.len()).map(|graph| self.links(graph, |_| true)));
@@ -158,7 +158,7 @@ impl Site {
     }
 
     /// The dispatcher's graph of the moves that a robot may make in a state, if some of them depend on it.
-    pub fn restricted_graph(&self, robot: RobotId, state: &WorldState) -> Option<usize> {
+    pub(crate) fn restricted_graph(&self, robot: RobotId, state: &WorldState) -> Option<usize> {
         self.restrictions[self.map().graph_of[robot.0]].graph(self.name(robot), state)
     }
 
@@ -193,7 +193,7 @@ impl Site {
     }
 
     /// The places at which each refill passes a test, or a step that docks for it does.
-    pub fn chargers_where(&self, test: impl Fn(&GroundAct) -> bool) -> BTreeSet<dispatch::Place> {
+    pub(crate) fn chargers_where(&self, test: impl Fn(&GroundAct) -> bool) -> BTreeSet<dispatch::Place> {
         let mut chargers = BTreeMap::new();
         for refill in self.map().graphs.iter().flat_map(|graph| &graph.battery).flat_map(|it| &it.refills) {
             if let Some(cell) = refill.place.as_ref().and_then(|fact| self.cell(fact)) {
@@ -215,7 +215,7 @@ impl Site {
     }
 
     /// A stage of a job as the dispatcher's stop; `None` if its place is not on this map.
-    pub fn stop(&self, stage: &Stage) -> Option<Stop> {
+    pub(crate) fn stop(&self, stage: &Stage) -> Option<Stop> {
         let place = stage.place.as_ref().map_or(Some(None), |fact| self.cell(fact).map(Some))?;
         let batteries = self.map().graphs.iter().filter_map(|graph| graph.battery.as_ref());
         let recharge =
@@ -225,24 +225,24 @@ impl Site {
     }
 
     /// Where each robot is in a state.
-    pub fn positions(&self, state: &WorldState) -> Vec<Option<Place>> {
+    pub(crate) fn positions(&self, state: &WorldState) -> Vec<Option<Place>> {
         self.map().locate(&Vec::from_iter(self.survey.robots.iter().map(|(_, name)| name)), state)
     }
 
     /// The cell of each robot in a state.
-    pub fn places(&self, state: &WorldState) -> Vec<Option<dispatch::Place>> {
+    pub(crate) fn places(&self, state: &WorldState) -> Vec<Option<dispatch::Place>> {
         self.positions(state).into_iter().map(|place| Some(self.cell_of(place?))).collect()
     }
 
     /// Whether a place holds one robot at most.
-    pub fn is_exclusive(&self, cell: dispatch::Place) -> bool {
+    pub(crate) fn is_exclusive(&self, cell: dispatch::Place) -> bool {
         let map = self.map();
         let occupants = self.occupants.get(&cell).unwrap_or(&0);
         map.room.get(&Place(cell)).is_some_and(|(_, room)| *room as usize + occupants <= 1)
     }
 
     /// The places that these objects name.
-    pub fn cells_among(&self, objects: &BTreeSet<Name>) -> Vec<dispatch::Place> {
+    pub(crate) fn cells_among(&self, objects: &BTreeSet<Name>) -> Vec<dispatch::Place> {
         let map = self.map();
         if objects.is_empty() {
             return Vec::new();

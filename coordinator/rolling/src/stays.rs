@@ -17,13 +17,13 @@ pub(super) struct Stays {
 
 impl Stays {
     /// A member has been given its last step for a mission.
-    pub fn arrive(&mut self, member: usize, mission: u64) {
+    pub(crate) fn arrive(&mut self, member: usize, mission: u64) {
         if self.missions.contains(&mission) {
             self.kept.insert(member, mission);
         }
     }
 
-    pub fn release(&mut self, mission: u64) {
+    pub(crate) fn release(&mut self, mission: u64) {
         self.kept.retain(|_, own| *own != mission);
     }
 
@@ -35,7 +35,7 @@ impl Stays {
         self.kept.len()
     }
 
-    pub fn members_of(&self, mission: u64) -> impl Iterator<Item = usize> {
+    pub(crate) fn members_of(&self, mission: u64) -> impl Iterator<Item = usize> {
         self.kept.iter().filter(move |(_, own)| **own == mission).map(|(member, _)| *member)
     }
 }

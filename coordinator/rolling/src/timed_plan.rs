@@ -10,19 +10,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::TimedLiteral;
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::TaskConstraints;
-use lamma_planner::internal::{Invalid, PlanSteps, Validator};
+use lamma_pddl::{TaskConstraints, TimedLiteral};
 use lamma_planner::timed::{Footprint, SEPARATION};
-use lamma_planner::{GroundAct, TimedStep};
+use lamma_planner::{GroundAct, Invalid, PlanSteps, TimedStep, Validator};
 use lamma_planning::plan::constraints::without_goal;
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_planning::team::equipment::Channels;
-use lamma_protocol::internal::{Awaited, Step, UNRANKED, Waits};
-use lamma_protocol::message::Gate;
+use lamma_protocol::message::{Gate, Step};
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::{AgentId, Awaited, StepIndex, UNRANKED, Waits};
 
 use super::order::latest;
 use super::pending::{Committed, Kind};
@@ -193,7 +190,7 @@ impl<'a> TimedPlan<'a> {
 
     /// The time at which to plan it again, if it would stand still for long. Other robots would have to wait for as long
     /// wherever it has yet to pass.
-    pub fn due(&self, literals: &[TimedLiteral]) -> Option<f64> {
+    pub(crate) fn due(&self, literals: &[TimedLiteral]) -> Option<f64> {
         let (mut idle, mut busy_until, mut most_delay) = (0.0, self.earliest, f64::INFINITY);
         for step in &self.steps {
             idle += (step.slot.start.units() - busy_until - SEPARATION).max(0.0);
@@ -245,7 +242,7 @@ impl<'a> TimedPlan<'a> {
         Ok(())
     }
 
-    pub fn commit(
+    pub(crate) fn commit(
         self,
         projection: &mut Projection,
         mission: u64,

@@ -9,8 +9,7 @@ use lamma_pddl::Name;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::team::Team;
-use lamma_protocol::internal::Step;
-use lamma_protocol::message::Act;
+use lamma_protocol::message::{Act, Step};
 use lamma_structure::Roles;
 
 use super::pending::Kind;
@@ -156,8 +155,7 @@ impl WholePlan {
 mod tests {
     use std::sync::Arc;
 
-    use lamma_pddl::internal::parse_constraint;
-    use lamma_pddl::{Source, Timing, parse_domain, parse_problem};
+    use lamma_pddl::{Source, Timing, parse_constraint, parse_domain, parse_problem};
     use lamma_planner::timed::TimedInterpreter;
     use lamma_protocol::AgentId;
 

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 /// What kind of trouble an alarm tells of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum AlarmCause {
     /// A charger keeps failing.
     Charger,
@@ -19,7 +18,6 @@ pub enum AlarmCause {
 
 /// Trouble that needs a person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Alarm {
     /// Its kind.
     pub cause: AlarmCause,

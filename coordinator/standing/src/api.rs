@@ -13,7 +13,6 @@ use lamma_planning::mission::result::{OutcomeKind, Reading, TidyResult};
 /// A client's request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Request {
     /// Hands in a mission. The same id and text again return that mission; another text under its id is refused.
     Submit(Submission),
@@ -118,7 +117,6 @@ pub enum Request {
 
 /// Whom a pause is for, and whether it holds running steps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Pause {
     /// Only these robots are paused, and the others work on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -131,7 +129,6 @@ pub struct Pause {
 
 /// Whose pause ends.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Resume {
     /// Only these robots go on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -142,7 +139,6 @@ pub struct Resume {
 /// A rule as it is handed in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum RuleText {
     /// A prohibition in plain English.
     Instruction(String),
@@ -152,7 +148,6 @@ pub enum RuleText {
 
 /// A rule as clients see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RuleStatus {
     /// Its id.
     pub id: String,
@@ -185,7 +180,6 @@ impl Objective {
 
 /// A mission as it is handed in.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Submission {
     /// Chosen by the client, which makes a repeated submission harmless.
     pub id: String,
@@ -259,7 +253,6 @@ impl Submission {
 
     /// The answer to this submission if the mission `known` has its id already: `known` itself, or a rejection if its
     /// instruction or goal differs.
-    #[doc(hidden)]
     pub fn repeating(&self, known: MissionStatus) -> Result<Answer, Rejection> {
         let is_same = match (&self.objective, &known.submission.objective) {
             (Objective::Goal(new), Objective::Goal(old)) => {
@@ -283,7 +276,6 @@ impl Submission {
 /// Where a mission is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum State {
     /// Accepted, and waiting for its turn.
     Queued,
@@ -312,7 +304,6 @@ impl State {
 
 /// A mission as clients see it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct MissionStatus {
     /// What was handed in.
     #[serde(flatten, serialize_with = "without_tidy")]
@@ -364,7 +355,6 @@ fn without_tidy<S: serde::Serializer>(submission: &Submission, serializer: S) ->
 /// What a robot is doing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum RobotState {
     /// Not heard from yet.
     Joining,
@@ -393,7 +383,6 @@ pub enum RobotState {
 /// How far a robot is with a pause that holds running steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum HoldState {
     /// Its executor has not confirmed the hold.
     Asked,
@@ -405,7 +394,6 @@ pub enum HoldState {
 
 /// A robot as clients see it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct RobotStatus {
     /// Its name.
     pub name: String,
@@ -444,7 +432,6 @@ pub struct RobotStatus {
 
 /// The answer to a request: the missions that it concerns, and for `status` the robots.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Answer {
     /// Finished missions in the order of their ends, then open ones in the order of submission.
     pub missions: Vec<MissionStatus>,
@@ -475,7 +462,6 @@ pub struct Answer {
 
 /// A change of a mission's state or of the team's, a step that is overdue, or an alarm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Event {
     /// Its number in the life of the team, from 1.
     pub cursor: u64,
@@ -489,10 +475,8 @@ pub struct Event {
 /// What an event tells of.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum EventKind {
     /// A mission has entered a state.
-    #[non_exhaustive]
     Mission {
         /// The mission.
         id: String,
@@ -509,13 +493,11 @@ pub enum EventKind {
         turns: Option<u64>,
     },
     /// The team was paused or resumed.
-    #[non_exhaustive]
     Team {
         /// Whether it is paused now.
         paused: bool,
     },
     /// An executor's step has become overdue.
-    #[non_exhaustive]
     Overdue {
         /// The robot, or the channel of the equipment.
         robot: String,
@@ -525,7 +507,6 @@ pub enum EventKind {
         attempt: String,
     },
     /// An alarm has been raised or has ended.
-    #[non_exhaustive]
     Alarm {
         /// What it is about.
         #[serde(flatten)]
@@ -548,7 +529,6 @@ impl From<MissionStatus> for Answer {
 /// Why a request was refused. It has changed nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(tag = "code", content = "message", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Rejection {
     /// The request is wrong.
     #[error("{0}")]
@@ -570,7 +550,7 @@ pub struct Ticket(pub u64);
 
 /// What a standing team has for the outside. It may be passed on once the team's `Persist` outputs are on disk.
 #[derive(Clone, Debug, PartialEq)]
-#[allow(clippy::large_enum_variant, reason = "released: a box would change its type")]
+#[allow(clippy::large_enum_variant, reason = "notices are taken at once, and never kept in numbers")]
 pub enum Notice {
     /// The answer to a request.
     Answer(Ticket, Result<Answer, Rejection>),
@@ -583,14 +563,6 @@ pub enum Notice {
         /// The mission's id and the ground action.
         step: Option<(String, String)>,
     },
-}
-
-/// A line of the run's record, written at each change of a mission's state or reason.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "kind", rename_all = "snake_case")]
-pub enum MissionEntry {
-    /// The mission after the change.
-    Mission(MissionStatus),
 }
 
 impl std::fmt::Display for State {

@@ -2,7 +2,7 @@
 //! that has the coordinator carries them out.
 
 use lamma_machine::machine::service::Service;
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::message::OperatorInput;
 
 use super::epochs::{Cause, Epochs};
 
@@ -18,24 +18,24 @@ pub(super) struct Commands(Vec<Command>);
 
 impl Commands {
     /// Has the steps taken back that have not begun. See [`Epochs::request`].
-    pub fn request_epoch(&mut self, cause: Cause) {
+    pub(crate) fn request_epoch(&mut self, cause: Cause) {
         self.0.push(Command::Epoch(cause));
     }
 
     /// Asks an executor to stop a running step. The request is dropped if too many inputs wait for the arbiter.
-    pub fn stop(&mut self, attempt: String) {
+    pub(crate) fn stop(&mut self, attempt: String) {
         self.0.push(Command::Stop { attempt });
     }
 
-    pub fn append(&mut self, later: Commands) {
+    pub(crate) fn append(&mut self, later: Commands) {
         self.0.extend(later.0);
     }
 
-    pub fn requests_epoch(&self, cause: Cause) -> bool {
+    pub(crate) fn requests_epoch(&self, cause: Cause) -> bool {
         self.0.contains(&Command::Epoch(cause))
     }
 
-    pub fn carry_out(self, core: &mut Service, epochs: &mut Epochs) {
+    pub(crate) fn carry_out(self, core: &mut Service, epochs: &mut Epochs) {
         for command in self.0 {
             match command {
                 Command::Epoch(cause) => {

@@ -12,8 +12,8 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_protocol::Tick;
 use lamma_rolling::Outage;
 
+use super::Rules;
 use super::epochs::Epochs;
-use super::internal::Rules;
 use super::missions::Missions;
 use super::progress::Progress;
 use super::robots::Robots;
@@ -63,7 +63,7 @@ impl Context {
     }
 
     /// Brings the table of what is unavailable up to date.
-    pub fn list_outages(&mut self, missions: &Missions) {
+    pub(crate) fn list_outages(&mut self, missions: &Missions) {
         let Context { core, robots, progress, closures, unavailable, vocabulary, .. } = self;
         if let Some(facts) = core.view().facts() {
             let view = core.view();
@@ -86,7 +86,7 @@ impl Context {
     }
 
     /// The wall time of one unit, in milliseconds: as set, or else as simulated or measured.
-    pub fn time_unit_ms(&self) -> Option<f64> {
+    pub(crate) fn time_unit_ms(&self) -> Option<f64> {
         match self.settings.time_unit {
             Some(unit) => Some(unit.as_secs_f64() * 1e3),
             None if !self.core.view().status().has_executors => Some(self.core.durations().step_ms as f64),
@@ -95,14 +95,14 @@ impl Context {
     }
 
     /// Whether a robot is out or stranded, or a rule is in force. A search that gives up then ends no mission, since that may change.
-    pub fn is_restricted(&self) -> bool {
+    pub(crate) fn is_restricted(&self) -> bool {
         self.robots.is_short_handed(self.core.roster())
             || !self.core.roster().off_duty.is_empty()
             || self.robots.ranges.stranded().next().is_some()
             || self.core.rules().next().is_some()
     }
 
-    pub fn loads(&self, facts: &BTreeSet<GroundAtom>) -> Vec<Load> {
+    pub(crate) fn loads(&self, facts: &BTreeSet<GroundAtom>) -> Vec<Load> {
         self.vocabulary.loads(&self.core, facts)
     }
 }

@@ -111,7 +111,7 @@ pub(super) struct Epochs {
 
 impl Epochs {
     /// Whether a request for this cause would be met at once.
-    pub fn allows(&self, core: &impl Fence, cause: Cause) -> bool {
+    pub(crate) fn allows(&self, core: &impl Fence, cause: Cause) -> bool {
         cause.cuts() == Envelopes::Running || core.envelopes() <= cause.cuts()
     }
 
@@ -141,12 +141,12 @@ impl Epochs {
 
     /// Opens an epoch at once if the round that is being planned avoids a failing step which has tries left, and lets the
     /// next round use that step. False if there is none.
-    pub fn retry_failing_steps(&mut self, core: &mut Service) -> bool {
+    pub(crate) fn retry_failing_steps(&mut self, core: &mut Service) -> bool {
         core.retry_avoided()
     }
 
     /// Whether a request for this cause waits for envelopes.
-    pub fn owes(&self, core: &impl Fence, cause: Cause) -> bool {
+    pub(crate) fn owes(&self, core: &impl Fence, cause: Cause) -> bool {
         self.owed_in == core.epoch() && self.owed.contains(&cause)
     }
 
@@ -169,12 +169,12 @@ impl Epochs {
         self.protected_until = until;
     }
 
-    pub fn set_applicants(&mut self, has_applicants: bool) {
+    pub(crate) fn set_applicants(&mut self, has_applicants: bool) {
         self.has_applicants = has_applicants;
     }
 
     /// When [`Epochs::poll`] opens an epoch for the applicants.
-    pub fn due_at(&self) -> Option<Tick> {
+    pub(crate) fn due_at(&self) -> Option<Tick> {
         self.has_applicants.then_some(self.protected_until)
     }
 

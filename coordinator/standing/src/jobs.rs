@@ -1,14 +1,11 @@
 //! The long work that a standing team hands to worker threads, its results, and the ranges of job ids for each kind.
 
-use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
-use lamma_machine::machine::work::{Work, WorkDone};
-use lamma_pddl::ast::GroundAtom;
-use lamma_planning::mission::released::Understood;
+use lamma_machine::machine::work::{Done, Work};
 use lamma_protocol::JobId;
 
-use super::api::{Request, Submission, Ticket};
+use super::api::{Request, Ticket};
 use super::robots::range::RangeCheck;
 
 // The coordinator's own jobs count up from 0, far below these.
@@ -26,18 +23,11 @@ pub fn is_long_plan(job: JobId) -> bool {
     job.0 >= FIRST_SEARCH.0
 }
 
-/// Whether a job reads a rule that a client adds.
-pub fn is_rule_reading(job: JobId) -> bool {
-    job == RULE_READING
-}
-
 /// Long work of a standing team. With three workers, an auction never waits for the other kinds.
 #[derive(Debug)]
 pub enum StandingJob {
     /// The coordinator's own work, or the planning of one mission beside it.
     Core(Work),
-    /// Decompose this submission's instruction in a world where these facts hold.
-    Read(Submission, BTreeSet<GroundAtom>),
     /// See [`Check::run`].
     Check(Check),
 }
@@ -46,9 +36,7 @@ pub enum StandingJob {
 #[derive(Debug)]
 pub enum StandingDone {
     /// Of [`StandingJob::Core`].
-    Core(WorkDone),
-    /// Of [`StandingJob::Read`].
-    Read(Box<Understood>),
+    Core(Done),
     /// Of [`StandingJob::Check`].
     Checked(Option<String>),
     /// A client's request.

@@ -5,8 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::service::Activity;
-use lamma_protocol::internal::Output;
-use lamma_protocol::{AgentId, Epoch, Tick};
+use lamma_protocol::{AgentId, Epoch, Output, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::JournalMismatch;
@@ -163,7 +162,7 @@ impl Journal {
     }
 
     /// Brings a new team to where its records end, and gives the latest time in them.
-    pub fn replay<'a>(
+    pub(crate) fn replay<'a>(
         &mut self,
         cx: &mut Context,
         missions: &mut Missions,
@@ -185,7 +184,7 @@ impl Journal {
                     contents
                 }
             };
-            // Earlier releases have written times only in events.
+            // A record may have its time only in its events.
             let last_event = contents.events.last().map(|event| Tick(0).after_ms(event.time_ms));
             latest = latest.max(contents.at.or(last_event).unwrap_or(latest));
             missions.restore(contents.missions);

@@ -45,117 +45,63 @@ mod testing;
 mod unavailable;
 mod vocabulary;
 
+use std::sync::Arc;
+use std::time::Duration;
+
 use lamma_machine::machine::service::{Activity, Service};
-use lamma_machine::machine::work::{Done, WorkDone};
+use lamma_machine::machine::work::Done;
 use lamma_machine::machine::{Coordinator, map_job, tally};
-use lamma_protocol::internal::{ApiObject, Entry, Input, Output, released_methods};
-use lamma_protocol::{JobId, Machine, Tick};
+use lamma_planning::team::Team;
+use lamma_protocol::record::{ApiObject, Entry};
+use lamma_protocol::{AgentId, Input, JobId, Machine, Output, Tick};
 
 pub use api::{
-    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, MissionEntry, MissionStatus, Notice, Objective,
-    Pause, Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Stay,
-    Submission, Ticket,
+    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, MissionStatus, Notice, Objective, Pause,
+    Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Stay, Submission,
+    Ticket,
 };
+pub use chores::{IDLE_ROBOT, IdleRule};
 use chores::{IdleRobots, Tidying};
 use clients::Clients;
 use commands::Commands;
 use context::Context;
 use dispatching::Dispatching;
 use epochs::Cause;
+pub use jobs::is_long_plan;
 pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journal;
+pub use journal::{open_missions, standstill_record};
 use lifecycle::circumstances::Circumstances;
+pub use lifecycle::goals::SPOKEN_UNIT;
 use lifecycle::renewal::Renewals;
 use lifecycle::stays::Stays;
 use lifecycle::tidying::has_restoring_steps_left;
 use lifecycle::waiting::Explanations;
 use lifecycle::{endings, loads, outages, series, steps, workers};
 pub use metrics::{Metrics, Shares, Times};
-pub use missions::{MAX_FINISHED, MAX_OPEN};
+pub use missions::MAX_FINISHED;
 use missions::{Mission, Missions};
 use outbox::Outbox;
 pub use overload::Overload;
 use pacing::Turns;
 use planning::{Planning, Rounds};
+pub use reference::OpenMissions;
 
-/// What lamma's crates share among themselves. It is no interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    use std::sync::Arc;
-    use std::time::Duration;
-
-    use lamma_protocol::AgentId;
-
-    pub use super::chores::{IDLE_ROBOT, IdleRule};
-    pub use super::jobs::{is_long_plan, is_rule_reading};
-    pub use super::journal::{open_missions, standstill_record};
-    pub use super::lifecycle::goals::SPOKEN_UNIT;
-    pub use super::reference::OpenMissions;
-    use super::{Answer, Overload, Standing};
-    pub use lamma_machine::language::reference::ReadTurn;
-    pub use lamma_machine::language::rule::{NoRule, RuleMeaning, RuleReading};
-    pub use lamma_machine::language::turn::{TurnMeaning, TurnReader, TurnReading, Words};
-    pub use lamma_machine::machine::tally;
-    pub use lamma_machine::machine::work::{run_rule_reading, run_turn_reading, run_without_model};
-    use lamma_planning::team::Team;
-
-    /// What `world.toml` says about a standing team.
-    #[derive(Clone, Debug, Default)]
-    pub struct Rules {
-        /// The wall time of one unit of logical time.
-        pub time_unit: Option<Duration>,
-        /// The most that a step really takes from a battery, as a multiple of what the domain says.
-        pub drain_factor: Option<f64>,
-        /// What a robot without work does.
-        pub idle: Option<IdleRule>,
-        /// Whether the workers take [`run_turn_reading`]'s work, in the place of `StandingJob::Read`.
-        pub has_dialogue: bool,
-        /// Whether the language model is asked for another reading of a blocked mission.
-        pub reconsiders: bool,
-        /// Whether a reading may take so long that PDDL goals shall not wait for it.
-        pub has_slow_model: bool,
-        /// How many instructions are read at once; at least one is. Each takes a worker.
-        pub parallel_readings: usize,
-    }
-
-    /// Sets the rules, before the first input.
-    pub fn with_rules(mut standing: Standing, rules: Rules) -> Standing {
-        standing.cx.core.set_drain_factor(rules.drain_factor);
-        standing.cx.core.set_time_unit(rules.time_unit);
-        standing.cx.settings = rules;
-        standing
-    }
-
-    /// Says why no mission can be stored, or that one can again.
-    pub fn set_storage_fault(standing: &mut Standing, why: Option<String>) {
-        standing.storage_fault = why;
-    }
-
-    /// The team with its present objects; `None` until the arbiter has said which exist.
-    pub fn team(standing: &Standing) -> Option<&Arc<Team>> {
-        standing.cx.objects.map(|_| standing.cx.core.team())
-    }
-
-    /// The answer to `status` without an id.
-    pub fn status(standing: &Standing) -> Answer {
-        let Standing { cx, missions, clients, dispatching, .. } = standing;
-        clients.status(cx, missions, dispatching, None).unwrap_or_default()
-    }
-
-    /// Set while the dispatcher has long been behind with its work.
-    pub fn overload(standing: &Standing) -> Option<Overload> {
-        standing.dispatching.overload(&standing.cx.core)
-    }
-
-    /// A number that changes whenever [`robots`] may have.
-    pub fn roster_revision(standing: &Standing) -> u64 {
-        standing.cx.core.roster_revision()
-    }
-
-    /// The members of [`team`] that have not been removed.
-    pub fn robots(standing: &Standing) -> Vec<AgentId> {
-        standing.cx.core.agents()
-    }
+/// What `world.toml` says about a standing team.
+#[derive(Clone, Debug, Default)]
+pub struct Rules {
+    /// The wall time of one unit of logical time.
+    pub time_unit: Option<Duration>,
+    /// The most that a step really takes from a battery, as a multiple of what the domain says.
+    pub drain_factor: Option<f64>,
+    /// What a robot without work does.
+    pub idle: Option<IdleRule>,
+    /// Whether the language model is asked for another reading of a blocked mission.
+    pub reconsiders: bool,
+    /// Whether a reading may take so long that PDDL goals shall not wait for it.
+    pub has_slow_model: bool,
+    /// How many instructions are read at once; at least one is. Each takes a worker.
+    pub parallel_readings: usize,
 }
 
 /// The state machine of a standing team's coordinator. Requests arrive as [`StandingDone::Request`].
@@ -212,6 +158,45 @@ impl Standing {
         })
     }
 
+    /// Sets the rules, before the first input.
+    pub fn with_rules(mut self, rules: Rules) -> Standing {
+        self.cx.core.set_drain_factor(rules.drain_factor);
+        self.cx.core.set_time_unit(rules.time_unit);
+        self.cx.settings = rules;
+        self
+    }
+
+    /// Says why no mission can be stored, or that one can again.
+    pub fn set_storage_fault(&mut self, why: Option<String>) {
+        self.storage_fault = why;
+    }
+
+    /// The team with its present objects; `None` until the arbiter has said which exist.
+    pub fn team(&self) -> Option<&Arc<Team>> {
+        self.cx.objects.map(|_| self.cx.core.team())
+    }
+
+    /// The answer to `status` without an id.
+    pub fn status(&self) -> Answer {
+        let Standing { cx, missions, clients, dispatching, .. } = self;
+        clients.status(cx, missions, dispatching, None).unwrap_or_default()
+    }
+
+    /// Set while the dispatcher has long been behind with its work.
+    pub fn overload(&self) -> Option<Overload> {
+        self.dispatching.overload(&self.cx.core)
+    }
+
+    /// A number that changes whenever [`Standing::robots`] may have.
+    pub fn roster_revision(&self) -> u64 {
+        self.cx.core.roster_revision()
+    }
+
+    /// The members of [`Standing::team`] that have not been removed.
+    pub fn robots(&self) -> Vec<AgentId> {
+        self.cx.core.agents()
+    }
+
     /// The next notice for the outside.
     pub fn poll_notice(&mut self) -> Option<Notice> {
         self.outbox.notices.pop_front()
@@ -253,7 +238,7 @@ impl Standing {
     fn receive(&mut self, job: JobId, done: StandingDone) {
         let Standing { cx, missions, outbox, clients, planning, dispatching, .. } = self;
         match done {
-            StandingDone::Core(WorkDone(done)) => match done {
+            StandingDone::Core(done) => match done {
                 Done::Alone(planned) => planning.searched(cx, missions, dispatching, job, planned),
                 Done::Examined(finding) => {
                     planning.checks.mission_checked(cx, missions, dispatching.plan(), finding)
@@ -263,11 +248,8 @@ impl Standing {
                 Done::TurnRead(meaning) => {
                     clients.turn_read(cx, missions, job, meaning).carry_out(&mut cx.core, &mut cx.epochs)
                 }
-                Done::Replied(_) | Done::Resumed(_) => cx.core.input(Input::Done(job, WorkDone(done))),
+                Done::Replied(_) | Done::Resumed(_) => cx.core.input(Input::Done(job, done)),
             },
-            StandingDone::Read(understood) => clients
-                .turn_read(cx, missions, job, (*understood).into())
-                .carry_out(&mut cx.core, &mut cx.epochs),
             StandingDone::Checked(stranded) => planning.checks.range_checked(&mut cx.robots, stranded),
             StandingDone::Request(ticket, request) => {
                 clients.request(cx, missions, outbox, dispatching, ticket, request)
@@ -419,14 +401,11 @@ pub struct JournalMismatch(String);
 impl Machine for Standing {
     type Job = StandingJob;
     type Done = StandingDone;
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, StandingDone>) {
+    fn handle(&mut self, now: Tick, input: Input<'_, StandingDone>) {
         tally::counted(|| self.take_input(now, input));
     }
 
-    fn poll_typed(&mut self) -> Option<Output<StandingJob>> {
+    fn poll_output(&mut self) -> Option<Output<StandingJob>> {
         let own = self.outbox.outputs.pop_front();
         own.or_else(|| map_job(self.cx.core.next_output()?, |_, work| Some(StandingJob::Core(work))))
     }

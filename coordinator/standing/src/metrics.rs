@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 /// How a standing team has served in the last hour.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Metrics {
     /// The time that the figures about missions cover: less than an hour for a young or very busy team.
     pub window_ms: u64,
@@ -33,7 +32,6 @@ pub struct Metrics {
 
 /// The times of the missions that were done, or of the last 500.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Times {
     /// Their mean.
     pub mean: f64,
@@ -47,7 +45,6 @@ pub struct Times {
 
 /// Parts of the robots' time. They add up to 1 once any has passed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Shares {
     /// In a step that is no move.
     pub working: f64,

@@ -2,9 +2,8 @@
 
 use std::collections::VecDeque;
 
-use lamma_machine::machine::work::{Work, WorkKind};
-use lamma_protocol::JobId;
-use lamma_protocol::internal::Output;
+use lamma_machine::machine::work::Work;
+use lamma_protocol::{JobId, Output};
 
 use super::api::{Answer, Notice, Rejection, Ticket};
 use super::jobs::StandingJob;
@@ -16,8 +15,8 @@ pub(super) struct Outbox {
 }
 
 impl Outbox {
-    pub fn spawn(&mut self, job: JobId, work: WorkKind) {
-        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(work))));
+    pub(crate) fn spawn(&mut self, job: JobId, work: Work) {
+        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(work)));
     }
 
     pub fn cancel(&mut self, job: JobId) {

@@ -10,7 +10,6 @@ const ADVICE: &str = "submit fewer missions at a time, take robots off duty, or 
 
 /// The coordinator cannot keep up with its team.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Overload {
     /// How far it is behind.
     pub delay_ms: u64,
@@ -24,7 +23,6 @@ pub struct Overload {
 
 impl Overload {
     /// `what` has lasted for `delay`.
-    #[doc(hidden)]
     pub fn new(what: &str, delay: Duration) -> Overload {
         let reason = format!("{what} for {:.1} s; {ADVICE}", delay.as_secs_f64());
         Overload { delay_ms: delay.as_millis() as u64, reason, age_ms: None }

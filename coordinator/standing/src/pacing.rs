@@ -21,7 +21,7 @@ pub(super) struct Turns {
 
 impl Turns {
     /// Whether a team with `size` robots and open missions takes a turn now.
-    pub fn admits(&mut self, now: Tick, size: usize, is_serving: bool) -> bool {
+    pub(crate) fn admits(&mut self, now: Tick, size: usize, is_serving: bool) -> bool {
         let interval_us = if size < FEW { 0 } else { INTERVAL_PER_ITEM_US * size as u64 };
         let intervals = if is_serving { BREAK.1 } else { BREAK.0 };
         let end_of_break =
@@ -56,7 +56,7 @@ impl Pacing {
         self.free_at = time;
     }
 
-    pub fn owed_at(&self) -> Option<Tick> {
+    pub(crate) fn owed_at(&self) -> Option<Tick> {
         self.is_owed.then_some(self.free_at)
     }
 

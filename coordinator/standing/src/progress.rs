@@ -65,7 +65,7 @@ pub(super) struct Progress {
 
 impl Progress {
     /// Follows an epoch whose steps are handed out a few at a time.
-    pub fn begin_dispatching(&mut self, epoch: Epoch, members: usize) {
+    pub(crate) fn begin_dispatching(&mut self, epoch: Epoch, members: usize) {
         self.epoch = epoch;
         self.steps = vec![Vec::new(); members];
         self.done = vec![Some(0); members];
@@ -77,7 +77,7 @@ impl Progress {
     }
 
     /// Follows the plan of a round.
-    pub fn begin_round(&mut self, epoch: Epoch, steps: Vec<Vec<PlannedStep>>) {
+    pub(crate) fn begin_round(&mut self, epoch: Epoch, steps: Vec<Vec<PlannedStep>>) {
         self.epoch = epoch;
         self.done = vec![None; steps.len()];
         self.granted.clear();
@@ -90,11 +90,11 @@ impl Progress {
         self.counted.clear();
     }
 
-    pub fn epoch(&self) -> Epoch {
+    pub(crate) fn epoch(&self) -> Epoch {
         self.epoch
     }
 
-    pub fn is_dispatched(&self) -> bool {
+    pub(crate) fn is_dispatched(&self) -> bool {
         self.is_dispatched
     }
 
@@ -103,21 +103,21 @@ impl Progress {
     }
 
     /// Notes how many steps a robot has done, and gives how many it had at the last look.
-    pub fn set_done(&mut self, agent: AgentId, done: usize) -> Option<usize> {
+    pub(crate) fn set_done(&mut self, agent: AgentId, done: usize) -> Option<usize> {
         self.done[agent.index()].replace(done)
     }
 
     /// Notes that a step has begun. Says whether that is news.
-    pub fn count_begin(&mut self, agent: AgentId, index: usize) -> bool {
+    pub(crate) fn count_begin(&mut self, agent: AgentId, index: usize) -> bool {
         self.counted.insert((agent, index))
     }
 
     /// Notes that a step has ended. Says whether its begin was missed, as that of a simulated or a short step is.
-    pub fn count_end(&mut self, agent: AgentId, index: usize) -> bool {
+    pub(crate) fn count_end(&mut self, agent: AgentId, index: usize) -> bool {
         !self.counted.remove(&(agent, index))
     }
 
-    pub fn append(&mut self, committed: &Committed) {
+    pub(crate) fn append(&mut self, committed: &Committed) {
         let step = PlannedStep {
             act: committed.step.act.clone(),
             owners: committed.mission.into_iter().collect(),
@@ -138,11 +138,11 @@ impl Progress {
     }
 
     /// Whether no plan has been followed since the process started.
-    pub fn is_unknown(&self) -> bool {
+    pub(crate) fn is_unknown(&self) -> bool {
         self.steps.is_empty()
     }
 
-    pub fn has_steps_for(&self, key: Key) -> bool {
+    pub(crate) fn has_steps_for(&self, key: Key) -> bool {
         self.members().any(|agent| self.serves(agent, key))
     }
 
@@ -150,38 +150,38 @@ impl Progress {
         self.steps.get(agent.index()).filter(|_| epoch == self.epoch)?.get(step.index())
     }
 
-    pub fn nth(&self, agent: AgentId, index: usize) -> Option<&PlannedStep> {
+    pub(crate) fn nth(&self, agent: AgentId, index: usize) -> Option<&PlannedStep> {
         self.steps.get(agent.index())?.get(index)
     }
 
-    pub fn owners(&self, epoch: Epoch, agent: AgentId, step: StepIndex) -> BTreeSet<Key> {
+    pub(crate) fn owners(&self, epoch: Epoch, agent: AgentId, step: StepIndex) -> BTreeSet<Key> {
         self.step(epoch, agent, step).map(|step| step.owners.clone()).unwrap_or_default()
     }
 
     /// The robot's steps that are not done.
-    pub fn rest(&self, agent: AgentId) -> &[PlannedStep] {
+    pub(crate) fn rest(&self, agent: AgentId) -> &[PlannedStep] {
         let done = self.done.get(agent.index()).copied().flatten().unwrap_or(0);
         self.steps.get(agent.index()).and_then(|steps| steps.get(done..)).unwrap_or_default()
     }
 
     /// The missions for which the robot has more left to do than making way, with repetitions.
-    pub fn work(&self, agent: AgentId) -> impl Iterator<Item = Key> {
+    pub(crate) fn work(&self, agent: AgentId) -> impl Iterator<Item = Key> {
         self.rest(agent).iter().filter(|step| !step.gives_way).flat_map(|step| &step.owners).copied()
     }
 
     /// Whether the robot has work left for the mission.
-    pub fn serves(&self, agent: AgentId, key: Key) -> bool {
+    pub(crate) fn serves(&self, agent: AgentId, key: Key) -> bool {
         self.work(agent).any(|own| own == key)
     }
 
     /// The logical time from the start of the robot's first step that is not done to the end of its last.
-    pub fn work_left(&self, agent: AgentId) -> f64 {
+    pub(crate) fn work_left(&self, agent: AgentId) -> f64 {
         let rest = self.rest(agent);
         rest.first().zip(rest.last()).map_or(0.0, |(first, last)| last.end - first.start)
     }
 
     /// The logical time until the mission's last step ends.
-    pub fn time_left(&self, key: Key) -> f64 {
+    pub(crate) fn time_left(&self, key: Key) -> f64 {
         let rests = || self.members().filter(|agent| self.serves(*agent, key)).map(|agent| self.rest(agent));
         let has_begun = self.done.iter().any(|done| done.is_some_and(|done| done > 0));
         let next_start = rests().filter_map(|rest| rest.first()).map(|step| step.start).reduce(f64::min);
@@ -194,7 +194,7 @@ impl Progress {
 /// The robots' work for the open missions.
 impl Progress {
     /// The robot's steps for running missions that are not done, without those of its chores.
-    pub fn steps_ahead<'a>(
+    pub(crate) fn steps_ahead<'a>(
         &'a self,
         missions: &'a Missions,
         agent: AgentId,
@@ -205,7 +205,7 @@ impl Progress {
     }
 
     /// The submitted missions that the robot has work for, with repetitions.
-    pub fn missions_of<'a>(
+    pub(crate) fn missions_of<'a>(
         &'a self,
         missions: &'a Missions,
         agent: AgentId,
@@ -217,7 +217,7 @@ impl Progress {
     }
 
     /// Whether the robot has work for a submitted mission. Making way for others does not count.
-    pub fn has_work(&self, missions: &Missions, agent: AgentId) -> bool {
+    pub(crate) fn has_work(&self, missions: &Missions, agent: AgentId) -> bool {
         self.missions_of(missions, agent).next().is_some()
     }
 }

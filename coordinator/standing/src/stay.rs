@@ -12,7 +12,6 @@ const FOREVER: &str = "forever";
 
 /// How long robots stay. In JSON it is a number of milliseconds, or `"forever"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Stay {
     /// For so many milliseconds.
     For(u64),

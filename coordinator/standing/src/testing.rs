@@ -11,8 +11,7 @@ use lamma_planning::mission::Mission;
 use lamma_planning::plan::allocation::AllocationRule;
 use lamma_planning::team::{Member, Team};
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::internal::{Input, Packet, Payload};
-use lamma_protocol::{AgentId, Frame, FrameHeader, Status, StepIndex, Tick, Topic};
+use lamma_protocol::{AgentId, Envelope, Frame, FrameHeader, Input, Message, Status, StepIndex, Tick, Topic};
 
 use crate::api::{Objective, Submission};
 use crate::lifecycle::submission::submit;
@@ -72,8 +71,7 @@ fn yard_with(settings: &str, facts: &[&str]) -> (Service, Vocabulary) {
         step_ms: 0,
         patience: Default::default(),
     };
-    let mut options = Options::default();
-    options.tidy = Tidy::On;
+    let options = Options { tidy: Tidy::On, ..Options::default() };
     let core = Coordinator::new(config).unwrap().with_options(options).with_conduct(conduct, false);
     let mut core = Service::new(core, Tick(0));
     observe(&mut core, facts, |_| {});
@@ -84,8 +82,8 @@ fn yard_with(settings: &str, facts: &[&str]) -> (Service, Vocabulary) {
 pub fn observe(core: &mut Service, facts: &[&str], edit: impl FnOnce(&mut Status)) {
     let version = core.view().frame().map_or(1, |frame| frame.version() + 1);
     let table = facts.iter().map(ToString::to_string).collect();
-    let payload = Payload::FactTable { facts: table, numbering: version, objects: Default::default() };
-    core.input(Input::Message(Topic::Command, Packet { revision: Default::default(), payload }));
+    let message = Message::FactTable { facts: table, numbering: version, objects: Default::default() };
+    core.input(Input::Message(Topic::Command, Envelope { revision: Default::default(), message }));
     let header = FrameHeader {
         version,
         facts: facts.len() as u32,

@@ -34,12 +34,12 @@ impl Vocabulary {
     }
 
     /// A goal as a task, with a sub-task for each thing that it is about.
-    pub fn parts_task(&self, goal: &Condition) -> MissionSpec {
+    pub(crate) fn parts_task(&self, goal: &Condition) -> MissionSpec {
         MissionSpec::of_parts(goal, &self.structure.variables.subjects)
     }
 
     /// The state variables that a goal prescribes. A call for any robot to a place prescribes no robot's position.
-    pub fn subjects_of(&self, goal: &GroundCondition) -> BTreeSet<String> {
+    pub(crate) fn subjects_of(&self, goal: &GroundCondition) -> BTreeSet<String> {
         let is_about_places = || {
             let literals = goal.literals();
             !literals.is_empty()
@@ -61,12 +61,12 @@ impl Vocabulary {
         names
     }
 
-    pub fn is_move(&self, action: &str) -> bool {
+    pub(crate) fn is_move(&self, action: &str) -> bool {
         self.roles.moves().contains(&Name::new(action))
     }
 
     /// The loads among some facts. Those may lack the static ones, so the grippers' robots are taken from the last state.
-    pub fn loads(&self, core: &ServiceView, facts: &BTreeSet<GroundAtom>) -> Vec<Load> {
+    pub(crate) fn loads(&self, core: &ServiceView, facts: &BTreeSet<GroundAtom>) -> Vec<Load> {
         let robots =
             BTreeMap::from_iter(core.team().members.iter().map(|it| &it.name).zip((0..).map(AgentId)));
         let parts = self.roles.parts(core.view().last_known_facts());
@@ -77,7 +77,7 @@ impl Vocabulary {
     }
 
     /// The facts that say where a robot is, and those about its heading or another state.
-    pub fn positions_of(&self, facts: &BTreeSet<GroundAtom>, robot: &Name) -> Vec<GroundAtom> {
+    pub(crate) fn positions_of(&self, facts: &BTreeSet<GroundAtom>, robot: &Name) -> Vec<GroundAtom> {
         let is_own = |role: &Role| matches!(role, Role::Position | Role::RobotState);
         let is_about_robot = |fact: &&GroundAtom| {
             self.roles
@@ -88,7 +88,7 @@ impl Vocabulary {
     }
 
     /// A robot that is at a place.
-    pub fn occupant<'a>(
+    pub(crate) fn occupant<'a>(
         &self,
         team: &Team,
         facts: &'a BTreeSet<GroundAtom>,

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use lamma_bus::process::monotonic_us;
-use lamma_coordinator::result::Deviation;
 use lamma_domains::seed::Seed;
+use lamma_planning::mission::result::Deviation;
 use lamma_team::error::{Failure, is_shortage};
 use lamma_team::run::folder::{RUNS, RunDir, is_claimed};
 use lamma_team::run::output::OutputFile;
@@ -206,7 +206,7 @@ impl ResultLog {
     }
 
     /// The result that an earlier invocation stored under `key`.
-    pub fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
+    pub(crate) fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
         let Line::Result { mut value, .. } = serde_json::from_slice(self.stored.get(key)?).ok()? else {
             return None;
         };
@@ -230,7 +230,7 @@ impl ResultLog {
     }
 
     /// Appends a result; it is on disk when this returns.
-    pub fn put(&self, key: &str, result: &impl Serialize) -> Result<(), Failure> {
+    pub(crate) fn put(&self, key: &str, result: &impl Serialize) -> Result<(), Failure> {
         let mut value = serde_json::to_value(result).map_err(Failure::fault)?;
         visit(&mut value, protect);
         self.append(&Line::Result { key: key.into(), value })

@@ -6,7 +6,7 @@ mod narrow;
 use std::fmt::Write;
 use std::ops::Range;
 
-use lamma_plot::internal::escaped as markup;
+use lamma_plot::escaped as markup;
 use serde_json::Value;
 
 use self::latex::escaped;

@@ -6,8 +6,7 @@ use std::{fs, io};
 use axum::http::{HeaderMap, Uri, header};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use lamma_team::error::Failure;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::replace_file_with_mode;
+use lamma_team::standing::{TeamDir, replace_file_with_mode};
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 

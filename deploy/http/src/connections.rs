@@ -52,7 +52,7 @@ pub async fn serve_plain(listener: TcpListener, router: Router, clients: Clients
 
 impl Service {
     /// Serves until `stop` is cancelled and the last answers are sent.
-    pub async fn serve(self, listener: TcpListener) {
+    pub(crate) async fn serve(self, listener: TcpListener) {
         let most = self.clients.most;
         let busy = Kind::Unavailable.because(format!(
             "the limit of {most} open connections has been reached: \

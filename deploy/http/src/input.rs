@@ -4,8 +4,7 @@ use axum::body::Body;
 use axum::extract::{FromRequestParts, RawPathParams};
 use axum::http::request::Parts;
 use futures_util::StreamExt;
-use lamma_team::standing::internal::request_of;
-use lamma_team::standing::{Rejection, Request};
+use lamma_team::standing::{Rejection, Request, request_of};
 use serde_json::{Map, Value};
 use tokio::time::timeout;
 

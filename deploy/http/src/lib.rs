@@ -14,11 +14,7 @@ mod refusal;
 mod routes;
 mod server;
 
-/// For lamma's other crates; not a stable interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::access::{AccessFile, is_token, new_token};
-    pub use crate::api::page_controls;
-    pub use crate::connections::{Clients, serve_plain};
-    pub use crate::server::{Server, check_port, check_tls};
-}
+pub use access::{AccessFile, is_token, new_token};
+pub use api::page_controls;
+pub use connections::{Clients, serve_plain};
+pub use server::{Server, check_port, check_tls};

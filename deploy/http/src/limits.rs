@@ -11,7 +11,7 @@ pub const REQUESTS_PER_SECOND: u32 = 1_000;
 /// The request line with the headers.
 pub const MAX_HEAD_BYTES: usize = 16 << 10;
 /// A body may be as long as a line of the control socket.
-pub const MAX_BODY_BYTES: usize = lamma_team::standing::internal::MAX_LINE;
+pub const MAX_BODY_BYTES: usize = lamma_team::standing::MAX_LINE;
 /// For each of the TLS handshake, the head and the body. It also ends a connection that is idle.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// A client that takes none of its answer for so long is disconnected.

@@ -5,8 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use axum::body::Bytes;
-use lamma_team::standing::internal::may_wait_for_model;
-use lamma_team::standing::{Answer, Client, Request, TeamDir};
+use lamma_team::standing::{Answer, Client, Request, TeamDir, may_wait_for_model};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep_until};
 
@@ -75,7 +74,10 @@ pub struct Listing(tokio::sync::Mutex<Option<Taken>>);
 
 impl Listing {
     /// A body that was asked for after this call began, so that a client sees its own changes.
-    pub async fn get(&self, take: impl Future<Output = Result<Bytes, Refusal>>) -> Result<Bytes, Refusal> {
+    pub(crate) async fn get(
+        &self,
+        take: impl Future<Output = Result<Bytes, Refusal>>,
+    ) -> Result<Bytes, Refusal> {
         let asked = Instant::now();
         let mut last = self.0.lock().await;
         match &*last {

@@ -1,8 +1,7 @@
 //! The OpenAPI document of a standing team's HTTP interface, served as `/openapi.json`. It is generated from the routes
 //! and from the types of the requests and answers.
 
-use lamma_team::standing::internal::Arguments;
-use lamma_team::standing::{Answer, Event, MissionStatus, RobotStatus, RuleStatus};
+use lamma_team::standing::{Answer, Arguments, Event, MissionStatus, RobotStatus, RuleStatus};
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};

@@ -55,7 +55,7 @@ impl Kind {
         }
     }
 
-    pub fn because(self, message: impl Into<String>) -> Refusal {
+    pub(crate) fn because(self, message: impl Into<String>) -> Refusal {
         Refusal { kind: self, code: self.code(), message: message.into() }
     }
 }
@@ -90,7 +90,7 @@ impl Refusal {
         Refusal { code: Code::Down, ..Kind::Unavailable.because(message) }
     }
 
-    pub fn no_answer() -> Refusal {
+    pub(crate) fn no_answer() -> Refusal {
         Kind::Unavailable.because(
             "the team has not responded, but may still carry out the request: retry with the same id, or \
              see logs/coordinator.log in the team's folder",

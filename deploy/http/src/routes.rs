@@ -2,7 +2,7 @@
 //! stands for a request of the control socket, whose keys come from the path, the query and the body.
 
 use axum::http::Method;
-use lamma_team::standing::internal::{Arguments, request_types};
+use lamma_team::standing::{Arguments, request_types};
 use serde_json::Value;
 
 /// The part of the team's answer that a route gives.
@@ -37,7 +37,7 @@ pub struct Route {
 }
 
 impl Route {
-    pub fn only_reads(&self) -> bool {
+    pub(crate) fn only_reads(&self) -> bool {
         self.method == Method::GET
     }
 }

@@ -6,8 +6,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 
 use lamma_team::error::Failure;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::{HttpSettings, TlsFiles, http_settings};
+use lamma_team::standing::{HttpSettings, TeamDir, TlsFiles, http_settings};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};

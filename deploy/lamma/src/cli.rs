@@ -138,7 +138,7 @@ pub enum Command {
 
 impl Command {
     /// Whether it is one process of a team, which its launcher watches over.
-    pub fn is_member(&self) -> bool {
+    pub(crate) fn is_member(&self) -> bool {
         matches!(
             self,
             Command::Robot(_)
@@ -151,7 +151,7 @@ impl Command {
 
     /// Whether it joins or relays a run over TLS.
     #[cfg(feature = "zenoh")]
-    pub fn uses_tls(&self) -> bool {
+    pub(crate) fn uses_tls(&self) -> bool {
         match self {
             Command::Router(args) => args.identity.is_some(),
             Command::Bridge(args) => args.identity.is_some(),
@@ -163,7 +163,7 @@ impl Command {
 
     /// Whether the arguments ask for Zenoh as the transport.
     #[cfg(not(feature = "zenoh"))]
-    pub fn is_over_a_network(&self) -> bool {
+    pub(crate) fn is_over_a_network(&self) -> bool {
         match self {
             Command::Run(args) | Command::Solve(SolveArgs { run: args }) => {
                 args.common.bus == Transport::Zenoh
@@ -184,7 +184,7 @@ impl Command {
     }
 
     /// Whether the command has anything to log. The other commands start faster without a logger.
-    pub fn logs(&self) -> bool {
+    pub(crate) fn logs(&self) -> bool {
         !matches!(
             self,
             Command::Plan(_)

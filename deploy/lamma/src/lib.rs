@@ -3,7 +3,7 @@
 
 /// Replaces the standard macro, which panics if the log is on a full disk.
 macro_rules! eprintln {
-    ($($word:tt)*) => { lamma_experiments::internal::log_line(format_args!($($word)*)) };
+    ($($word:tt)*) => { lamma_experiments::log_line(format_args!($($word)*)) };
 }
 
 mod cli;
@@ -20,6 +20,8 @@ mod request;
 #[cfg(feature = "zenoh")]
 mod tls;
 
+pub use heap::Heap;
+
 use std::process::ExitCode;
 
 use anstream::{AutoStream, ColorChoice};
@@ -33,20 +35,14 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 use cli::{Cli, Command, FaultCommand, Format};
 
-/// What lamma's crates share among themselves. It is no interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::heap::Heap;
-}
-
 /// The environment variable with which benchmarks switch off stages of planning, and checks of a chat model's answers.
 /// A team's processes inherit it.
 const WITHOUT: &str = "LAMMA_WITHOUT";
 
 /// The whole command, with the arguments of the process.
 pub fn main() -> ExitCode {
-    let stages = lamma_lm::internal::switch_off_checks(&std::env::var(WITHOUT).unwrap_or_default());
-    if let Err(why) = lamma_coordinator::internal::switch_off(&stages) {
+    let stages = lamma_lm::switch_off_checks(&std::env::var(WITHOUT).unwrap_or_default());
+    if let Err(why) = lamma_planning::plan::stages::switch_off(&stages) {
         eprintln!("error: {WITHOUT}: {why}");
         return ExitCode::from(exit::BAD_INPUT);
     }
@@ -76,7 +72,7 @@ pub fn main() -> ExitCode {
 fn dispatch(command: Command) -> Result<u8, Failure> {
     #[cfg(not(feature = "zenoh"))]
     if command.is_over_a_network() {
-        return Err(network::hand_over());
+        return Err(network::unavailable());
     }
     #[cfg(feature = "zenoh")]
     if command.uses_tls() {
@@ -91,7 +87,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         Command::Plan(args) => commands::plan::plan(&args),
         Command::Validate(args) => commands::validate::validate(&args),
         Command::Study(args) => commands::study::study(&args),
-        Command::StudyWorker => lamma_experiments::internal::serve_order(request::campaign::resolve),
+        Command::StudyWorker => lamma_experiments::serve_order(request::campaign::resolve),
         Command::Bench(args) => commands::bench::bench(&args),
         Command::Compare(args) => commands::compare::compare(&args),
         Command::Fault(args) => commands::fault::fault(&args),
@@ -119,7 +115,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         #[cfg(feature = "zenoh")]
         Command::Router(args) => commands::router::router(&args),
         #[cfg(not(feature = "zenoh"))]
-        Command::Host(_) | Command::Bridge(_) | Command::Router(_) => Err(network::hand_over()),
+        Command::Host(_) | Command::Bridge(_) | Command::Router(_) => Err(network::unavailable()),
         Command::Robot(args) => programs::robot::main(&args),
         Command::Coordinator(args) => programs::coordinator::main(&args),
         Command::Simulator(args) => programs::simulator::main(&args),
@@ -160,7 +156,7 @@ fn format_of(command: &Command) -> Format {
 /// Tells what went wrong; where JSON was asked for, standard output still gets its one object.
 fn report(failure: &Failure, format: Format) -> u8 {
     eprintln!("error: {failure}");
-    for deviation in failure.deviations().iter().filter(|it| !failure.text.contains(&it.text)) {
+    for deviation in failure.deviations.clone().iter().filter(|it| !failure.text.contains(&it.text)) {
         eprintln!("deviation {}", plain(&deviation.to_string()));
     }
     if format == Format::Json {

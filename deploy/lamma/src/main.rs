@@ -1,7 +1,7 @@
-//! The `lamma` command. What it does is in the library, which `lamma-zenoh` shares.
+//! The `lamma` command. What it does is in the library.
 
 #[global_allocator]
-static HEAP: lamma::internal::Heap = lamma::internal::Heap;
+static HEAP: lamma::Heap = lamma::Heap;
 
 fn main() -> std::process::ExitCode {
     lamma::main()

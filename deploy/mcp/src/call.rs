@@ -16,7 +16,7 @@ pub struct Call<'a> {
 }
 
 impl Call<'_> {
-    pub fn parse<T: DeserializeOwned>(&self) -> Result<T, Refusal> {
+    pub(crate) fn parse<T: DeserializeOwned>(&self) -> Result<T, Refusal> {
         let arguments = serde_json::from_value(self.arguments.clone().into());
         Ok(arguments.map_err(|error| Rejection::BadRequest(error.to_string()))?)
     }
@@ -41,7 +41,7 @@ pub enum Refusal {
 
 impl Refusal {
     /// A model has tools where a person has commands.
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         cut(&self.to_string().replace("`lamma status`", "the tool `status`"))
     }
 }

@@ -11,10 +11,6 @@ mod tools;
 mod transport;
 mod world;
 
-/// For lamma's other crates; not a stable interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::plan::solve;
-    pub use crate::server::serve;
-    pub use crate::subject::Subject;
-}
+pub use plan::solve;
+pub use server::serve;
+pub use subject::Subject;

@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::result::Reading;
+use lamma_planning::mission::result::Reading;
 use lamma_team::error::Failure;
-use lamma_team::standing::internal::request_of;
-use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State, Stay, fresh_id};
+use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State, Stay, fresh_id, request_of};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -8,8 +8,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lamma_bus::process::tie_self_to_parent;
-use lamma_coordinator::internal::{Choice, Tidy};
-use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, RunResult};
+use lamma_machine::machine::Tidy;
+use lamma_planning::mission::reading::Choice;
+use lamma_planning::mission::result::{ActionResult, OutcomeKind, RunResult};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::launch::launch;
@@ -92,9 +93,9 @@ pub fn plan(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
         }
     }
     spec.time_limit_ms = wanted.time_limit_ms.unwrap_or(DEFAULT_TIME_LIMIT_MS);
-    spec.options.choice = wanted.reading.map(|number| Choice { number, text: None });
+    spec.options.coordinator.choice = wanted.reading.map(|number| Choice { number, text: None });
     if let Some(tidy) = wanted.tidy {
-        spec.options.tidy = if tidy { Tidy::On } else { Tidy::Off };
+        spec.options.coordinator.tidy = if tidy { Tidy::On } else { Tidy::Off };
     }
     let result = in_child(&spec, snapshot.scratch(), call)?;
     if result.outcome == OutcomeKind::Error {
@@ -115,14 +116,14 @@ pub fn plan(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
     Ok(answer)
 }
 
-fn in_child(spec: &RunSpec, folder: &Path, call: &Call<'_>) -> Result<FullResult, Refusal> {
+fn in_child(spec: &RunSpec, folder: &Path, call: &Call<'_>) -> Result<RunResult, Refusal> {
     let ended = run_child(spec, folder, call).map_err(|error| Failure::io("plan in", folder, &error))?;
     if (call.is_cancelled)() {
         return Err(Refusal::Cancelled);
     }
     let Some(status) = ended else {
         let why = "no plan was found within the time limit";
-        return Ok(RunResult::unfinished(OutcomeKind::GaveUp, why).into());
+        return Ok(RunResult::unfinished(OutcomeKind::GaveUp, why));
     };
     let json = fs::read(folder.join(RESULT)).unwrap_or_default();
     serde_json::from_slice(&json).map_err(|_| {
@@ -154,14 +155,14 @@ fn run_child(spec: &RunSpec, folder: &Path, call: &Call<'_>) -> io::Result<Optio
 pub fn solve(folder: &Path) -> Result<(), Failure> {
     // A server that is killed leaves no search running.
     tie_self_to_parent().map_err(Failure::fault)?;
-    let planned = || -> Result<FullResult, Failure> {
+    let planned = || -> Result<RunResult, Failure> {
         let run = RunDir::create(Some(&folder.join("run"))).map_err(Failure::fault)?;
         let asked = Arc::unwrap_or_clone(RunSpec::read(folder)?);
         let spec = RunSpec { id: run.id().into(), solve_only: true, unrecorded: true, ..asked };
         let world = Arc::new(spec.world()?);
         Ok(launch(spec, world, Transport::Inproc, run.path(), &mut Silent)?.result)
     };
-    let refused = |failure: Failure| RunResult::unfinished(OutcomeKind::Error, in_one_line(failure)).into();
+    let refused = |failure: Failure| RunResult::unfinished(OutcomeKind::Error, in_one_line(failure));
     let json = serde_json::to_vec(&planned().unwrap_or_else(refused)).map_err(Failure::fault)?;
     fs::write(folder.join(RESULT), json).map_err(|error| Failure::io("write", folder, &error))
 }
@@ -173,8 +174,8 @@ fn in_one_line(failure: Failure) -> String {
     Some(Vec::from_iter(parts).join("; ")).filter(|line| !line.is_empty()).unwrap_or(failure.text)
 }
 
-fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
-    let understood = &result.details.understood;
+fn answer(result: &RunResult, snapshot: &Snapshot, offset: usize) -> Value {
+    let understood = &result.understood.details;
     let goals = result.understood.subtasks.iter().flat_map(|subtask| &subtask.goal);
     // Nothing is proved from an assumption.
     let is_belief = snapshot.present.as_ref().is_some_and(|present| present.is_belief);
@@ -192,8 +193,8 @@ fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
         "ignored": understood.ignored,
         "goal": first(goals.map(|goal| json!(goal)).collect(), NAMED),
     });
-    if !result.details.deviations.is_empty() {
-        answer["deviations"] = json!(result.details.deviations);
+    if !result.deviations.is_empty() {
+        answer["deviations"] = json!(result.deviations);
     }
     answer["next"] = json!(match outcome {
         OutcomeKind::Success => "Nothing has been executed.",
@@ -213,8 +214,8 @@ fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
         answer["length"] = json!(result.plan.length);
         answer["makespan"] = json!(result.plan.makespan);
         // A team's metric includes what it has spent already.
-        answer["cost"] = json!(result.details.plan.cost.filter(|_| snapshot.present.is_none()));
-        if let Some(tidy) = &result.details.tidy {
+        answer["cost"] = json!(result.plan.details.cost.filter(|_| snapshot.present.is_none()));
+        if let Some(tidy) = &result.tidy {
             answer["tidy"] = json!(tidy);
         }
         add_page(&mut answer, "steps", result.plan.actions.iter().map(step).collect(), offset);

@@ -9,8 +9,9 @@ use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::user_world::UserWorld;
 use lamma_team::run::world::{Task, WorldSource};
-use lamma_team::standing::internal::{PresentWorld, write_present_world};
-use lamma_team::standing::{Answer, Client, ClientError, Request, RobotState, TeamDir};
+use lamma_team::standing::{
+    Answer, Client, ClientError, PresentWorld, Request, RobotState, TeamDir, write_present_world,
+};
 use tempfile::TempDir;
 
 use crate::call::Refusal;
@@ -40,7 +41,7 @@ pub struct Snapshot {
 
 impl Snapshot {
     /// A folder that is removed with the snapshot.
-    pub fn scratch(&self) -> &Path {
+    pub(crate) fn scratch(&self) -> &Path {
         self.scratch.path()
     }
 
@@ -111,10 +112,10 @@ fn with_settings_of(team: &RunSpec, source: WorldSource) -> RunSpec {
     spec.seed = team.seed;
     spec.allocator = team.allocator;
     spec.method = team.method;
-    spec.options.objective = team.options.objective;
-    spec.options.tidy = team.options.tidy;
-    spec.options.effort = team.options.effort;
-    spec.options.own_methods = team.options.own_methods.clone();
+    spec.options.coordinator.objective = team.options.coordinator.objective;
+    spec.options.coordinator.tidy = team.options.coordinator.tidy;
+    spec.options.coordinator.effort = team.options.coordinator.effort;
+    spec.options.coordinator.own_methods = team.options.coordinator.own_methods.clone();
     spec.lm = team.lm.clone();
     spec.lm.timeout_ms = None;
     if spec.lm.spec.starts_with("record:") {

@@ -2,7 +2,7 @@
 //! `Subject` is a world, which gets only the tools that inspect and plan, or a standing team, which also gets those
 //! that act.
 
-use lamma_team::standing::internal::{Arguments, request_types};
+use lamma_team::standing::{Arguments, request_types};
 use rmcp::model::ToolAnnotations;
 use serde_json::Value;
 

@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import resource
 import signal
 import threading
@@ -90,9 +89,8 @@ class PartialAnswers(Experimenting):
         for task in (recorded, bench("--lm=replay:new.jsonl")):
             self.assertEqual((task["outcome"], codes(task)), ("gave_up", ["method-failed"]))
             self.assertIn(reason, task["reason"])
-        write("old.jsonl", re.sub(r'"lamma":"[^"]*",', "", Path("new.jsonl").read_text()))
-        for task in (bench("--lm=replay:new.jsonl", "--fall-back", "--out=helped"), bench("--lm=replay:old.jsonl")):
-            self.assertEqual((task["outcome"], codes(task)), ("success", ["model-replaced"]))
+        task = bench("--lm=replay:new.jsonl", "--fall-back", "--out=helped")
+        self.assertEqual((task["outcome"], codes(task)), ("success", ["model-replaced"]))
 
     def test_an_unusable_order_of_the_plans(self):
         facts = {"1": [{"put": "Apple", "in": "Fridge"}, {"make": "LightSwitch", "be": "off"}]}
@@ -249,7 +247,7 @@ class Fairness(Experimenting):
     def test_the_transport_benchmark_counts_the_router(self):
         before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
         done = lamma("scale", "--agents=4", "--rounds=500", "--bus=zenoh", "--out=out", "--format=json")
-        if done.returncode and "lamma-zenoh" in done.stderr:
+        if done.returncode and "does not include Zenoh" in done.stderr:
             self.skipTest("this build does not include Zenoh")
         by_kernel = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
         self.assertGreater(json.loads(done.stdout)["levels"][0]["cpu_s"], 0.85 * by_kernel)

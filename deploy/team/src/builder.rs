@@ -22,7 +22,6 @@ use crate::{Transport, exit, json};
 
 /// Why a team could not run. A goal that was not reached is no error: see the result's `outcome`.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum Error {
     /// A scene, robot, file, fault or model setting is invalid.
     #[error(transparent)]
@@ -56,13 +55,14 @@ impl From<Failure> for Error {
 pub struct Team {
     spec: RunSpec,
     task: Option<Task>,
+    faults: Vec<String>,
     transport: Transport,
     run_dir: Option<PathBuf>,
 }
 
 impl From<RunSpec> for Team {
     fn from(spec: RunSpec) -> Team {
-        Team { spec, task: None, transport: Transport::Iceoryx2, run_dir: None }
+        Team { spec, task: None, faults: Vec::new(), transport: Transport::Iceoryx2, run_dir: None }
     }
 }
 
@@ -124,8 +124,9 @@ impl Team {
     }
 
     /// Injects a fault, such as `kill robot2 before 3`.
-    pub fn fault(self, fault: impl Into<String>) -> Team {
-        self.configure(|spec| spec.inject.push(fault.into()))
+    pub fn fault(mut self, fault: impl Into<String>) -> Team {
+        self.faults.push(fault.into());
+        self
     }
 
     /// Changes any other setting: the seed, the language model, timeouts.
@@ -141,9 +142,10 @@ impl Team {
 
     /// Like [`Team::run`], and calls `progress` for each phase, step and fault.
     pub fn run_with(self, mut progress: impl FnMut(&Event)) -> Result<Launched, Error> {
-        let Team { mut spec, task, transport, run_dir } = self;
+        let Team { mut spec, task, faults, transport, run_dir } = self;
         set_task(&mut spec.source, task)?;
-        spec.inject = single_faults(&spec.inject, &spec)?;
+        let faults = single_faults(&faults, &spec)?;
+        spec.inject.extend(faults);
         let world = Arc::new(spec.world()?);
         if spec.source.task().is_none()
             && matches!(&*world, World::Team(task) if task.goal == Condition::TRUE)

@@ -4,13 +4,11 @@ use std::borrow::Cow;
 
 use lamma_pddl::ast::{Condition, Domain, Problem};
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::{
-    ActionPreference, Clock, Compiled, Hints, Preference, Task, TaskConstraints, all, compile,
+use lamma_pddl::{
+    ActionPreference, Clock, Compiled, Hints, Name, Preference, Task, TaskConstraints, Timing, all, compile,
 };
-use lamma_pddl::{Name, Timing};
-use lamma_planner::TimedStep;
-use lamma_planner::internal::{PlanSteps, Validator};
 use lamma_planner::interpreter::InterpretError;
+use lamma_planner::{PlanSteps, TimedStep, Validator};
 pub use lamma_structure::Occupancy;
 
 /// A task as the user wrote it.

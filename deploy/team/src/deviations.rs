@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use lamma_coordinator::result::{Deviation, DeviationCode, MemberLoss};
-use lamma_protocol::internal::{EQUIPMENT, is_channel};
+use lamma_planning::mission::result::{Deviation, DeviationCode, MemberLoss};
+use lamma_protocol::{EQUIPMENT, is_channel};
 
 use crate::fault::grammar::{Blow, Fault, Whom};
-use crate::inject::clock::wall_clock_fault;
-use crate::inject::evidence::{gather_typed, name_of};
+use crate::inject::clock::Clock;
+use crate::inject::evidence::{gather, name_of};
 use crate::inject::run_log::RunLog;
 use crate::inject::stage::restarts;
 use crate::record::ProcessRecord;
@@ -31,8 +31,8 @@ pub fn complete(
         }),
     );
     // The faults were checked before the run began.
-    let is_reported = spec.options.sequences_step_faults && spec.options.steps_continue && !spec.solve_only;
-    noted.extend(wall_clock_fault(spec).ok().flatten().filter(|_| is_reported).map(|fault| {
+    let clock = Clock::of(spec, folder).ok().filter(|_| !spec.solve_only);
+    noted.extend(clock.as_ref().and_then(Clock::wall_clock_fault).map(|fault| {
         let text = format!(
             "`{fault}` follows the wall clock: it tests the protocol, and has no cost in logical time"
         );
@@ -54,17 +54,17 @@ struct ExpectedLosses {
 
 impl ExpectedLosses {
     fn of(spec: &RunSpec, folder: &Path) -> Self {
-        let mut expected = Self { may_silence_others: spec.fault_bus.is_some(), ..Self::default() };
+        let mut expected = Self::default();
         // The faults were checked before the run began.
-        let faults = spec.injected().unwrap_or_default();
-        for (_, node) in restarts(spec).unwrap_or_default() {
+        let faults = spec.faults().unwrap_or_default();
+        for (_, node) in restarts(spec) {
             expected.victims.push(process_name(&name_of(spec, &node.to_string())).into());
         }
         if faults.is_empty() {
             return expected;
         }
         // Faults of processes and links leave their evidence beside the event log, but only on their own host.
-        let evidence = gather_typed(spec, &faults, folder, &RunLog::default());
+        let evidence = gather(spec, &faults, folder, &RunLog::default());
         for (fault, evidence) in
             faults.iter().zip(evidence).filter(|(_, it)| it.landed || !spec.away.is_empty())
         {
@@ -98,7 +98,7 @@ fn may_silence_others(fault: &Fault, are_robots_restarted: bool) -> bool {
         Fault::Process(Whom::Robot(_) | Whom::Holder(_), Blow::Kill(None), _) => are_robots_restarted,
         Fault::Process(..) => true,
         Fault::Link(_, weather, ..) => !weather.is_calm(),
-        Fault::World(..) | Fault::Model(_) => false,
+        _ => false,
     }
 }
 

@@ -1,6 +1,6 @@
 //! Exit codes, as the contract lists them.
 
-use lamma_coordinator::result::OutcomeKind;
+use lamma_planning::mission::result::OutcomeKind;
 
 /// Goal reached, plan found, plan valid.
 pub const SUCCESS: u8 = 0;
@@ -11,7 +11,7 @@ pub const INFEASIBLE: u8 = 10;
 /// Gave up without a proof.
 pub const GAVE_UP: u8 = 11;
 /// Needs clarification.
-pub const CLARIFY: u8 = 12;
+pub(crate) const CLARIFY: u8 = 12;
 /// Bad input.
 pub const BAD_INPUT: u8 = 20;
 /// A fault in the software or the host.

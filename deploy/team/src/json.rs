@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use serde_json::{Value, json};
 
 use crate::Transport;
-use crate::error::{DEVIATION, Failure};
+use crate::error::Failure;
 use crate::launch::Launched;
 use crate::record::ProcessRecord;
 use crate::run::account::Account;
@@ -61,9 +61,8 @@ pub fn save(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Result<
 /// A failure, with what is known of its places.
 pub fn failure(failure: &Failure) -> Value {
     let mut value = error(&failure.text);
-    value["deviations"] = json!(failure.deviations());
-    let findings =
-        Vec::from_iter(failure.diagnostics.iter().filter(|finding| finding.get(DEVIATION).is_none()));
+    value["deviations"] = json!(failure.deviations.clone());
+    let findings = &failure.diagnostics;
     if !findings.is_empty() {
         value["diagnostics"] = json!(findings);
     }

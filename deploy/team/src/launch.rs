@@ -5,14 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lamma_bus::Bus;
 use lamma_bus::driver::birth_by_clock;
-use lamma_bus::internal::Arrival;
-use lamma_coordinator::result::{Deviation, DeviationCode, FullResult, MemberLoss, OutcomeKind, RunResult};
-use lamma_protocol::internal::{Packet, Payload};
+use lamma_bus::{Bus, Received};
+use lamma_planning::mission::result::{Deviation, DeviationCode, MemberLoss, OutcomeKind, RunResult};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::Outcome;
-use lamma_protocol::{Node, Revision, Topic};
+use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
 
 use crate::Transport;
 use crate::deviations;
@@ -51,7 +49,7 @@ const REPEAT_MS_PER_ROBOT: u64 = 2;
 #[derive(Debug)]
 pub struct Launched {
     /// The outcome.
-    pub result: FullResult,
+    pub result: RunResult,
     /// Who took part.
     pub processes: Vec<ProcessRecord>,
     /// Logs and artefacts.
@@ -72,7 +70,7 @@ pub fn launch(
 ) -> Result<Launched, Failure> {
     let start = Instant::now();
     spec.lm.account = Some(Account::begin(folder));
-    spec.options.repeat_ms = repeat_ms(&spec, bus);
+    spec.options.coordinator.repeat_ms = repeat_ms(&spec, bus);
     spec.write(folder, &world)?;
     let spec = Arc::new(spec);
     put_aside(folder);
@@ -84,10 +82,10 @@ pub fn launch(
         Transport::Inproc => Box::new(InprocHost::start(&spec, &world, folder)?),
         Transport::Iceoryx2 | Transport::Zenoh => Box::new(ProcessHost::start(&spec, bus, folder)?),
     };
-    for (node, after) in comebacks(&spec)? {
+    for (node, after) in comebacks(&spec) {
         host.bring_back(node, Some(after))?;
     }
-    for (_, node) in restarts(&spec)?.into_iter().filter(|_| bus != Transport::Inproc) {
+    for (_, node) in restarts(&spec).into_iter().filter(|_| bus != Transport::Inproc) {
         host.bring_back(node, Some(Duration::ZERO))?;
     }
     let waking = Waking::start(&spec, folder)?;
@@ -106,7 +104,6 @@ fn repeat_ms(spec: &RunSpec, bus: Transport) -> Option<u64> {
 }
 
 /// The least pause between two repetitions in a simulated team of this size, if it is large.
-#[doc(hidden)]
 pub fn lossless_repeat_ms(robots: u16) -> Option<u64> {
     (robots > LARGE_TEAM).then(|| REPEAT_MS_PER_ROBOT * u64::from(robots))
 }
@@ -117,18 +114,17 @@ pub fn supervise(
     limit: Duration,
     watcher: &mut dyn Watcher,
     chronicle: &Chronicle,
-) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
+) -> Result<(RunResult, Vec<ProcessRecord>), Failure> {
     supervise_with(host, limit, watcher, chronicle, &|noted, _| noted)
 }
 
 /// As [`supervise`], and completes the run's deviations.
-#[doc(hidden)]
 pub fn supervise_run(
     host: Box<dyn Host>,
     spec: &RunSpec,
     watcher: &mut dyn Watcher,
     chronicle: &Chronicle,
-) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
+) -> Result<(RunResult, Vec<ProcessRecord>), Failure> {
     supervise_with(host, limit(spec), watcher, chronicle, &|noted, processes| {
         let all = deviations::complete(noted, spec, chronicle.folder(), processes);
         all.iter().for_each(|deviation| chronicle.deviation(deviation));
@@ -142,7 +138,7 @@ fn supervise_with(
     watcher: &mut dyn Watcher,
     chronicle: &Chronicle,
     complete: &dyn Fn(Vec<Deviation>, &[ProcessRecord]) -> Vec<Deviation>,
-) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
+) -> Result<(RunResult, Vec<ProcessRecord>), Failure> {
     let started = host.processes();
     chronicle.started(&started);
     watcher.started(&started);
@@ -150,8 +146,9 @@ fn supervise_with(
     let watched = conversation.watch(host.as_mut(), watcher, chronicle);
     let processes = host.processes();
     let ended = host.end();
-    let mut noted =
-        watched.as_ref().map_or_else(Failure::deviations, |result| result.details.deviations.clone());
+    let mut noted = watched
+        .as_ref()
+        .map_or_else(|failure| failure.deviations.clone(), |result| result.deviations.clone());
     noted.extend(conversation.suspension);
     let deviations = complete(noted, &processes);
     match &watched {
@@ -161,8 +158,8 @@ fn supervise_with(
     let mut result = watched
         .and_then(|result| ended.map(|()| result))
         .map_err(|failure| failure.with_deviations(&deviations))?;
-    result.details.deviations = deviations;
-    result.details.is_interrupted = conversation.interrupted.is_some();
+    result.deviations = deviations;
+    result.is_interrupted = conversation.interrupted.is_some();
     Ok((result, processes))
 }
 
@@ -206,7 +203,7 @@ impl Conversation {
         host: &mut dyn Host,
         watcher: &mut dyn Watcher,
         chronicle: &Chronicle,
-    ) -> Result<FullResult, Failure> {
+    ) -> Result<RunResult, Failure> {
         loop {
             let received = self.receive(host.bus());
             self.tell(watcher);
@@ -245,7 +242,7 @@ impl Conversation {
             }
             // The coordinator says how far the run had come, if it still can.
             if self.interrupted.is_some_and(|at| at.elapsed() > LAST_WORD) {
-                return Ok(RunResult::unfinished(OutcomeKind::GaveUp, "interrupted").into());
+                return Ok(RunResult::unfinished(OutcomeKind::GaveUp, "interrupted"));
             }
             if self.started.elapsed() > self.limit {
                 return Err(Failure::of(Deviation::of_loss(
@@ -280,21 +277,20 @@ impl Conversation {
 
     fn say(&mut self, bus: &mut dyn Bus) -> Result<(), Failure> {
         let liveness = self.liveness.clone();
-        let payload = if self.stopping { Payload::Stop(liveness) } else { Payload::Liveness(liveness) };
+        let message = if self.stopping { Message::Stop(liveness) } else { Message::Liveness(liveness) };
         self.revision = self.revision.next();
-        bus.publish_typed(Topic::Command, &Packet { revision: self.revision, payload })
-            .map_err(Failure::fault)
+        bus.publish(Topic::Command, &Envelope { revision: self.revision, message }).map_err(Failure::fault)
     }
 
     /// Takes what has come; false if nothing has.
     fn receive(&mut self, bus: &mut dyn Bus) -> bool {
         let newest = &mut self.outcome;
-        bus.receive_typed(&mut |received| {
-            if let Arrival::Message(_, packet) = received
-                && let Payload::Outcome(outcome) = packet.payload
-                && newest.as_ref().is_none_or(|(seen, _)| packet.revision > *seen)
+        bus.receive(&mut |received| {
+            if let Received::Message(_, envelope) = received
+                && let Message::Outcome(outcome) = envelope.message
+                && newest.as_ref().is_none_or(|(seen, _)| envelope.revision > *seen)
             {
-                *newest = Some((packet.revision, outcome));
+                *newest = Some((envelope.revision, outcome));
             }
         }) > 0
     }
@@ -309,7 +305,7 @@ impl Conversation {
         }
     }
 
-    fn result(&self, folder: &Path) -> Result<Option<FullResult>, Failure> {
+    fn result(&self, folder: &Path) -> Result<Option<RunResult>, Failure> {
         let Some(json) = self.outcome.as_ref().and_then(|(_, outcome)| outcome.result.as_ref()) else {
             return Ok(None);
         };

@@ -6,13 +6,12 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use lamma_pddl::ast::{Condition, Domain, Problem};
-use lamma_pddl::check::internal::repair_domain;
-use lamma_pddl::internal::{
-    ConstrainedDomain, ConstrainedProblem, Hints, TaskConstraints, parse_constrained_domain,
-    parse_constrained_problem,
+use lamma_pddl::check::repair_domain;
+use lamma_pddl::{
+    ConstrainedDomain, ConstrainedProblem, Hints, Name, Report, Source, TaskConstraints, Timing,
+    parse_constrained_domain, parse_constrained_problem,
 };
-use lamma_pddl::{Name, Report, Source, Timing};
-use lamma_world::internal::{drop_undeclared_numbers, has_hidden_state, removes_robot};
+use lamma_world::{drop_undeclared_numbers, has_hidden_state, removes_robot};
 use serde_json::Value;
 
 use crate::constrained_task::{ConstrainedTask, SearchTask, WrittenTask};
@@ -33,11 +32,6 @@ impl PddlTask {
     /// The domain, with every action as one step.
     pub fn domain(&self) -> &Domain {
         &self.domain
-    }
-
-    /// Whether the task has durative actions or timed literals.
-    pub fn is_timed(&self) -> bool {
-        !self.timing.is_empty()
     }
 }
 
@@ -68,7 +62,6 @@ pub fn read_task(domain: &Path, problem: &Path) -> Result<PddlTask, Failure> {
 
 /// Reads and checks domain and problem without compiling their constraints. The warnings are printed, and returned as
 /// JSON.
-#[doc(hidden)]
 pub fn read_written(domain: &Path, problem: &Path) -> Result<(WrittenTask, Vec<Value>), Failure> {
     let (domain_source, problem_source) = (read_source(domain)?, read_source(problem)?);
     let mut warnings = Vec::new();

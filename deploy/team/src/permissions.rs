@@ -6,7 +6,7 @@
 use std::process::Command;
 use std::sync::{PoisonError, RwLock};
 
-use lamma_lm::internal::has_secret;
+use lamma_lm::has_secret;
 use serde::{Deserialize, Serialize};
 
 /// The variables from which lamma takes keys and logins.

@@ -7,10 +7,12 @@ use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use lamma_pddl::internal::Hints;
-use lamma_planner::internal::{PlanSteps, Snapshot, Valid};
+use lamma_pddl::Hints;
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
-use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, TimedStep, ground, solve, solve_anytime};
+use lamma_planner::{
+    GroundLimits, Limits, Outcome, PlanSteps, SearchOptions, Snapshot, TimedStep, Valid, ground, solve,
+    solve_anytime,
+};
 
 use crate::constrained_task::{ConstrainedTask, Occupancy, SearchTask};
 

@@ -3,9 +3,7 @@
 //! The certificate's common name is the node's name (`robot-0`); the router knows a session by it (mutual TLS) and
 //! lets it publish the node's own topics, subscribe to what the node reads, and nothing else.
 
-#[doc(hidden)]
 pub mod exposure;
-#[doc(hidden)]
 pub mod hosts;
 
 use std::fs::{DirBuilder, OpenOptions};
@@ -188,10 +186,13 @@ mod tests {
 
     use super::*;
 
-    fn request(number: u64) -> Envelope {
+    fn request(agent: u16, number: u64) -> Envelope {
         let (epoch, step) = (Epoch(1), StepIndex(0));
         let act = Act { action: "Wait".into(), args: vec![] };
-        let message = Message::Request(Request { epoch, step, act, gates: vec![] });
+        let message = Message::Request(
+            AgentId(agent),
+            Request::new(epoch, step, lamma_protocol::message::Step::new(act, Vec::new())),
+        );
         Envelope { revision: Revision { incarnation: 0, number }, message }
     }
 
@@ -233,7 +234,7 @@ mod tests {
             Endpoint::open(&join(&one, identity(&folder, "simulator")), Node::Simulator).unwrap();
         let robot = Node::Robot(AgentId(1));
         let mut robot = Endpoint::open(&join(&other, identity(&folder, "robot-1")), robot).unwrap();
-        robot.publish(Topic::Request(AgentId(1)), &request(1)).unwrap();
+        robot.publish(Topic::Request(AgentId(1)), &request(1, 1)).unwrap();
         let end = std::time::Instant::now() + std::time::Duration::from_secs(20);
         let mut heard = false;
         while !heard {
@@ -292,10 +293,10 @@ mod tests {
         let liar = zenoh::open(config).wait().unwrap();
         let stamp = lamma_bus::zenoh::keys::Stamp { session: 1, number: 1 };
         let key = Keys::new(&join.run).topic(Topic::Request(AgentId(0)));
-        let put = liar.put(key, codec::encode(&request(1)).unwrap()).attachment(&stamp.to_bytes()[..]);
+        let put = liar.put(key, codec::encode(&request(0, 1)).unwrap()).attachment(&stamp.to_bytes()[..]);
         put.wait().unwrap();
 
-        robot.publish(Topic::Request(AgentId(1)), &request(2)).unwrap();
+        robot.publish(Topic::Request(AgentId(1)), &request(1, 2)).unwrap();
         let end = std::time::Instant::now() + std::time::Duration::from_secs(20);
         let mut heard = Vec::new();
         // Some time after the honest one was heard, for the other to come if it does.

@@ -1,6 +1,6 @@
 //! Untrusted text made safe to print.
 
-use lamma_world::internal::printable;
+use lamma_world::printable;
 
 /// Text of users and files as one line that does nothing to a terminal.
 pub fn plain(text: &str) -> String {

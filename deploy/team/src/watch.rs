@@ -10,7 +10,6 @@ pub trait Watcher {
     fn event(&mut self, event: &Event);
 
     /// The processes have been started.
-    #[doc(hidden)]
     fn started(&mut self, _processes: &[ProcessRecord]) {}
 
     /// Time has passed.

@@ -3,7 +3,6 @@
 //!
 //! `machine` is a state machine for one vehicle that does no I/O, and `mqtt` connects it to a broker. Both know nodes,
 //! edges and actions, and nothing of PDDL. See `docs/vehicles.md`.
-#![doc(hidden)]
 
 mod machine;
 mod message;

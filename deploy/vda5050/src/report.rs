@@ -31,7 +31,6 @@ pub enum Report {
 
 /// Why a vehicle is not known to be held.
 #[derive(Clone, Debug, PartialEq, Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum Refusal {
     #[error(
         "the vehicle's factsheet does not list the instant action `startPause`, so the vehicle will not stop \
@@ -59,7 +58,6 @@ pub struct Reading {
 
 /// Why a vehicle takes no steps, or why the outcome of one is not known.
 #[derive(Clone, Debug, PartialEq, Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum Trouble {
     #[error("no connection to the broker: {0}")]
     NoBroker(String),
@@ -140,7 +138,6 @@ fn listed(known: &[String]) -> String {
 
 /// Why a step had no effect.
 #[derive(Clone, Debug, PartialEq, Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum Failure {
     #[error("the vehicle has rejected the order: {0}")]
     Rejected(String),

@@ -25,7 +25,7 @@ impl Value {
     }
 
     /// The text, if it is one and says something.
-    pub fn word(&self) -> Option<&str> {
+    pub(crate) fn word(&self) -> Option<&str> {
         match self {
             Value::Text(text) if !text.trim().is_empty() && text.trim() != "None" => Some(text.trim()),
             _ => None,

@@ -7,15 +7,14 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Domain, Effect, GroundAtom, Init, Problem, Signature, Term};
-use lamma_pddl::{Name, Source};
 use lamma_planner::{
     GroundAct, GroundError, GroundLimits, Limits, Outcome, SearchOptions, Task, ground, solve, validate,
 };
-use lamma_protocol::internal::Answer;
-use lamma_protocol::message::{Act, PlanResult};
+use lamma_protocol::message::{Act, Answer, Call, PlanResult};
 
-use crate::call::{Call, Terms};
+use crate::call::{CallError, Terms, problem_of};
 use crate::guards::{keep_guards_of, mentioned_in};
 use crate::prices::price;
 use crate::rebid::Rebid;
@@ -49,31 +48,18 @@ struct Grounded {
 }
 
 impl Bidder {
-    /// How many bids were planned on a kept grounding.
-    pub fn reused(&self) -> u64 {
-        self.reused
-    }
-
-    /// Plans for the text of a [`Call`]. Limits are counts, so the same calls give the same bids on every machine.
-    pub fn bid(&mut self, domain: &Domain, call: &str, expansions: u64, cancel: &AtomicBool) -> PlanResult {
-        self.bid_within(domain, call, expansions, None, cancel).into()
-    }
-
-    /// As [`Bidder::bid`], but grounding and search together also end after this time.
-    #[doc(hidden)]
-    pub fn bid_within(
+    /// Answers a call. Without a `time` for grounding and search, the same calls give the same bids on every machine.
+    pub fn bid(
         &mut self,
         domain: &Domain,
-        call: &str,
+        call: &Call,
         expansions: u64,
         time: Option<Duration>,
         cancel: &AtomicBool,
     ) -> Answer {
-        let answer = if Rebid::is_one(call) {
-            Rebid::parse(call).map(|rebid| rebid.answer(cancel))
-        } else {
-            let call = Call::parse(&Source::new("call for bids", call));
-            call.map(|call| Answer::new(self.answer(domain, call, expansions, time, cancel)))
+        let answer = match call {
+            Call::Team { .. } => Rebid::of(call).map(|rebid| rebid.answer(cancel)),
+            Call::Own { .. } => self.answer(domain, call, expansions, time, cancel).map(Answer::new),
         };
         answer.unwrap_or_else(|error| Answer::new(PlanResult::Malformed(error.to_string())))
     }
@@ -81,11 +67,12 @@ impl Bidder {
     fn answer(
         &mut self,
         domain: &Domain,
-        Call { terms, mut problem }: Call,
+        call: &Call,
         expansions: u64,
         time: Option<Duration>,
         cancel: &AtomicBool,
-    ) -> PlanResult {
+    ) -> Result<PlanResult, CallError> {
+        let (terms, mut problem) = (Terms::of(call)?, problem_of(call)?);
         let domain = under(&terms, domain, &mut problem);
         let expansions = Some(terms.expansions.unwrap_or(u64::MAX).min(expansions));
         let limits = Limits { expansions, time, ..Limits::default() };
@@ -94,16 +81,16 @@ impl Bidder {
         if let Some((extended, refilled)) = terms.reserve.then(|| with_refill(&domain, &problem)).flatten()
             && let Ok(Outcome::Found(plan)) = self.plan(&terms, &extended, &refilled, &limits, cancel)
         {
-            return bid(until_done(&domain, &problem, &plan.acts));
+            return Ok(bid(until_done(&domain, &problem, &plan.acts)));
         }
-        match self.plan(&terms, &domain, &problem, &limits.after(&whole), cancel) {
+        Ok(match self.plan(&terms, &domain, &problem, &limits.after(&whole), cancel) {
             Ok(Outcome::Found(plan)) => bid(&plan.acts),
             Ok(Outcome::Unsolvable(reason)) => PlanResult::Infeasible(reason.to_string()),
             Ok(Outcome::GaveUp(limit)) | Err(GroundError::GaveUp(limit)) => {
                 PlanResult::GaveUp(limit.to_string())
             }
             Err(error) => PlanResult::Malformed(error.to_string()),
-        }
+        })
     }
 
     fn plan(

@@ -198,8 +198,7 @@ mod tests {
 
     #[test]
     fn quantifiers_move_outside_conditions() {
-        let nested =
-            lamma_pddl::internal::parse_effect("(when (a) (forall (?x) (when (b ?x) (c ?x))))").unwrap();
+        let nested = lamma_pddl::parse_effect("(when (a) (forall (?x) (when (b ?x) (c ?x))))").unwrap();
         let flat = flat_effects(&nested, &[], &[], &BTreeSet::new());
         assert_eq!(flat[0].to_string(), "(forall (?x) (when (and (a) (b ?x)) (c ?x)))");
     }

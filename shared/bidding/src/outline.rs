@@ -4,6 +4,7 @@
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Decimal, Domain, Effect, NumericExpr, Term, TypedName};
+use serde::{Deserialize, Serialize};
 
 use crate::schema::conjuncts;
 
@@ -11,7 +12,7 @@ use crate::schema::conjuncts;
 const WAY: &str = "lamma-way-";
 
 /// What replaces the map. An empty outline changes nothing.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Outline {
     /// The actions that the coordinator plans itself: moves, and what prepares them.
     pub without: Vec<Name>,
@@ -20,7 +21,7 @@ pub struct Outline {
 }
 
 /// A robot's best way from one place to another.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Way {
     /// The robot that can take the way.
     pub robot: Name,

@@ -2,12 +2,11 @@
 
 use lamma_pddl::ast::{Domain, Problem};
 use lamma_pddl::{Name, Source};
-use lamma_planner::internal::WrittenPlan;
-use lamma_planner::{GroundAct, read_plan, validate};
-use lamma_protocol::message::PlanResult;
+use lamma_planner::{GroundAct, WrittenPlan, read_plan, validate};
+use lamma_protocol::message::{Call, PlanResult};
 
 use crate::bidder::{found, under};
-use crate::call::Call;
+use crate::call::{Terms, problem_of};
 use crate::classical::classical;
 use crate::reserve::{until_done, with_refill};
 use crate::schema::objects_in;
@@ -16,28 +15,33 @@ use crate::schema::objects_in;
 /// planner did instead, such as "ended with status 3".
 pub type Solve<'a> = dyn FnMut(&str, &str) -> Result<Option<String>, String> + 'a;
 
-/// The robot that a call is for.
-pub fn actor_of(call: &str) -> Option<&str> {
-    call.lines().next()?.strip_prefix("; actor ")
-}
-
 /// Bids with the planner that messages call `name`. Its "no plan" is no proof, so the bid then gives up. A planner that
 /// fails or writes an invalid plan gives [`PlanResult::Malformed`].
-pub fn bid_with(name: &str, solve: &mut Solve<'_>, domain: &Domain, call: &str) -> PlanResult {
-    let call = match Call::parse(&Source::new("call for bids", call)) {
-        Ok(call) => call,
+pub fn bid_with(
+    name: &str,
+    solve: &mut Solve<'_>,
+    domain: &Domain,
+    terms: &Terms,
+    call: &Call,
+) -> PlanResult {
+    let problem = match problem_of(call) {
+        Ok(problem) => problem,
         Err(error) => return PlanResult::Malformed(error.to_string()),
     };
-    match plan_for(call, solve, domain) {
+    match plan_for(terms, problem, solve, domain) {
         Ok(Some(acts)) => found(acts.iter()),
         Ok(None) => PlanResult::GaveUp(format!("{name} found no plan")),
         Err(what) => PlanResult::Malformed(format!("{name} {what}")),
     }
 }
 
-fn plan_for(call: Call, solve: &mut Solve<'_>, domain: &Domain) -> Result<Option<Vec<GroundAct>>, String> {
-    let Call { terms, mut problem } = call;
-    let domain = under(&terms, domain, &mut problem);
+fn plan_for(
+    terms: &Terms,
+    mut problem: Problem,
+    solve: &mut Solve<'_>,
+    domain: &Domain,
+) -> Result<Option<Vec<GroundAct>>, String> {
+    let domain = under(terms, domain, &mut problem);
     let is_priced = !terms.prices.is_empty();
     if let Some((extended, refilled)) = terms.reserve.then(|| with_refill(&domain, &problem)).flatten()
         && let Some(acts) = checked_plan(solve, &extended, &refilled, is_priced)?
@@ -101,18 +105,17 @@ mod tests {
 
     use super::*;
 
-    const CALL: &str =
-        "; actor Ben\n(define (problem p) (:domain d) (:objects Ada Ben) (:init) (:goal (lit)))";
-
     fn bid(plan: Option<&str>) -> PlanResult {
         let domain = "(define (domain d) (:predicates (lit)) (:action Light :parameters (?r) :effect (lit)))";
         let domain = parse_domain(&Source::new("d", domain)).unwrap().value;
-        bid_with("it", &mut |_, _| Ok(plan.map(String::from)), &domain, CALL)
+        let problem = "(define (problem p) (:domain d) (:objects Ada Ben) (:init) (:goal (lit)))";
+        let terms = Terms { actor: Some(Name::new("Ben")), ..Terms::default() };
+        let call = terms.call(&lamma_pddl::parse_problem(&Source::new("p", problem)).unwrap().value);
+        bid_with("it", &mut |_, _| Ok(plan.map(String::from)), &domain, &terms, &call)
     }
 
     #[test]
     fn a_plan_is_checked_and_spelled_as_the_task_is() {
-        assert_eq!(actor_of(CALL), Some("Ben"));
         assert_eq!(bid(Some("(light ben)\n; cost = 1")), PlanResult::Found(vec![Act::new("Light", ["Ben"])]));
         for wrong in ["(light ada)", "(fly ben)", "(("] {
             assert!(matches!(bid(Some(wrong)), PlanResult::Malformed(_)), "{wrong}");

@@ -1,28 +1,24 @@
-//! A call to insert and re-bid jobs on the team's timelines, and its text: terms as comments, a PDDL problem, and the
-//! actions of the team.
+//! A call to insert and re-bid jobs on the team's timelines.
 //!
 //! The coordinator's insertion sends a [`Rebid`] to a few robots. Each runs the search of `lamma_timeline`, which
 //! removes jobs and inserts them again, and answers with a plan for the whole team.
 
-use std::fmt;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, Decimal, Init, Problem};
-use lamma_pddl::{Name, Source, Timing, parse_condition, parse_domain, parse_ground_atom};
+use lamma_pddl::{Name, Source, Timing, parse_domain};
 use lamma_planner::Countdown;
-use lamma_protocol::internal::Answer;
-use lamma_protocol::message::{Act, PlanResult};
+use lamma_protocol::codec::{decode_value, encode_value};
+use lamma_protocol::message::{Act, Answer, Call, PlanResult};
 use lamma_protocol::timing::{Slot, Time};
-use lamma_timeline::{Goal, Options, Pending, PlannedStep, Prices, Robot, Start, Task, TimeLimit, search};
+use lamma_timeline::{Options, PlannedStep, Start, Task, TimeLimit, search};
+use serde::{Deserialize, Serialize};
 
-use crate::call::{Call, CallError, Terms};
-
-const HEADER: &str = "; rebid\n";
-const DOMAIN: &str = "\n; the actions of the team\n";
+use crate::call::{CallError, Compact, problem_of};
 
 /// What a robot is asked.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Rebid {
     /// The whole team's task, with each robot's skills.
     pub task: Task,
@@ -35,10 +31,6 @@ pub struct Rebid {
 }
 
 impl Rebid {
-    pub(crate) fn is_one(text: &str) -> bool {
-        text.starts_with(HEADER)
-    }
-
     /// The whole plan, each step with its time. The answer says whether the time has ended the search.
     pub fn answer(&self, cancel: &AtomicBool) -> Answer {
         let countdown = Countdown::from(self.time);
@@ -55,145 +47,25 @@ impl Rebid {
         if time_limit.has_ended_a_stage() { answer.cut_short() } else { answer }
     }
 
-    /// Reads what [`fmt::Display`] writes.
-    pub(crate) fn parse(text: &str) -> Result<Self, CallError> {
-        let (call, domain) =
-            text.split_once(DOMAIN).ok_or_else(|| CallError::Term(HEADER.trim().to_owned()))?;
-        let mut domain = parse_domain(&Source::new("the actions of the team", domain))?.value;
-        let mut problem = Call::parse(&Source::new("call for bids", call))?.problem;
-        let task = Task {
-            timing: Timing::unpack(&mut domain, &mut problem.init),
-            invariants: lamma_structure::invariants(&domain),
-            domain,
-            objects: problem.objects,
-            robots: Vec::new(),
-            facts: Default::default(),
-            values: Default::default(),
-            now: 0.0,
-            pending: Vec::new(),
-            goals: Vec::new(),
-            served: Vec::new(),
-            prices: Prices::default(),
-            partners_are_busy: false,
-            equipment_actions: Vec::new(),
-        };
-        let options =
-            Options { seed: 0, share: 1.0, limit: None, keeps_reserve: false, uses_forward_search: true };
-        let mut rebid = Rebid { task, start: Start::Empty, options, time: Duration::MAX };
+    /// The inverse of [`Rebid::call`].
+    pub(crate) fn of(call: &Call) -> Result<Self, CallError> {
+        let Call::Team { terms, domain, .. } = call else { return Err(CallError::Terms) };
+        let mut rebid: Rebid = decode_value(terms).ok_or(CallError::Terms)?;
+        let (task, mut problem) = (&mut rebid.task, problem_of(call)?);
+        task.domain = parse_domain(&Source::new("the actions of the team", domain.as_str()))?.value;
+        task.timing = Timing::unpack(&mut task.domain, &mut problem.init);
+        task.invariants = lamma_structure::invariants(&task.domain);
+        task.objects = problem.objects;
         for item in problem.init {
             match item {
-                Init::Fact(fact) => rebid.task.facts.extend([fact]),
-                Init::Value(function, value) => rebid.task.values.extend([(function, value.value())]),
+                Init::Fact(fact) => task.facts.extend([fact]),
+                Init::Value(function, value) => task.values.extend([(function, value.value())]),
             }
-        }
-        for line in call.lines().map_while(|line| line.strip_prefix("; ")) {
-            rebid.read_term(line).ok_or_else(|| CallError::Term(line.to_owned()))?;
         }
         Ok(rebid)
     }
 
-    fn read_term(&mut self, line: &str) -> Option<()> {
-        let Rebid { task, start, options, time } = self;
-        let (name, rest) = line.split_once(' ').unwrap_or((line, ""));
-        let (first, others) = rest.split_once(' ').unwrap_or((rest, ""));
-        let number = || first.parse().ok().filter(|number: &f64| number.is_finite());
-        match name {
-            "seed" => options.seed = first.parse().ok()?,
-            "share" => options.share = number()?,
-            "effort" => options.limit = Some(first.parse().ok()?),
-            "reserve" => options.keeps_reserve = true,
-            "without-forward-search" => options.uses_forward_search = false,
-            "seconds" => *time = Duration::try_from_secs_f64(number()?).unwrap_or(Duration::MAX),
-            "now" => task.now = number()?,
-            "partners-are-busy" => task.partners_are_busy = true,
-            "equipment" => task.equipment_actions.push(Name::new(rest)),
-            "time-price" => task.prices.time = number()?,
-            "function-price" => task.prices.functions.extend([(parse_ground_atom(others).ok()?, number()?)]),
-            "goal" => task.goals.push(Goal::required(parse_condition(rest).ok()?)),
-            "penalty" => task.goals.last_mut()?.penalty = Some(number()?),
-            "after" => task.goals.last_mut()?.after.push(first.parse().ok()?),
-            "passing" => task.goals.last_mut()?.is_lasting = false,
-            "by" => task.goals.last_mut()?.robots = Some(names(rest)),
-            "robot" => task.robots.push(Robot {
-                name: Name::new(first),
-                skills: names(others),
-                busy_for: 0.0,
-                pace: 1.0,
-            }),
-            "busy-for" => task.robots.last_mut()?.busy_for = number()?,
-            "pace" => task.robots.last_mut()?.pace = number()?,
-            "pending" => {
-                let (writable, atom) = others.split_once(' ')?;
-                let (atom, writable) = (parse_ground_atom(atom).ok()?, writable.parse().ok()?);
-                task.pending.push(Pending { atom, readable: number()?, writable });
-            }
-            "served" => task.served.push(Vec::new()),
-            "serves" => task.served.last_mut()?.push(parse_ground_atom(rest).ok()?),
-            "kept" => *start = Start::Kept(Vec::new()),
-            "rival" => *start = Start::Rival(Vec::new()),
-            "step" => {
-                let (Start::Kept(steps) | Start::Rival(steps)) = start else { return None };
-                let (action, args) = others.split_once(' ')?;
-                steps.push(PlannedStep {
-                    action: Name::new(action),
-                    args: names(args),
-                    start: number()?,
-                    duration: None,
-                });
-            }
-            _ => {}
-        }
-        Some(())
-    }
-
-    fn write_terms(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Rebid { task, start, options, time } = self;
-        // Every option is named, so that a new one does not compile until it reaches the robot.
-        let Options { seed, share, limit, keeps_reserve, uses_forward_search } = *options;
-        writeln!(f, "; seed {seed}\n; share {share}\n; seconds {}", time.as_secs_f64())?;
-        limit.iter().try_for_each(|limit| writeln!(f, "; effort {limit}"))?;
-        task.equipment_actions.iter().try_for_each(|action| writeln!(f, "; equipment {action}"))?;
-        for (term, is_set) in [
-            ("reserve", keeps_reserve),
-            ("without-forward-search", !uses_forward_search),
-            ("partners-are-busy", task.partners_are_busy),
-        ] {
-            if is_set {
-                writeln!(f, "; {term}")?;
-            }
-        }
-        writeln!(f, "; now {}\n; time-price {}", task.now, task.prices.time)?;
-        for (function, price) in &task.prices.functions {
-            writeln!(f, "; function-price {price} {function}")?;
-        }
-        task.goals.iter().try_for_each(|goal| write_goal(goal, f))?;
-        for Pending { atom, readable, writable } in &task.pending {
-            writeln!(f, "; pending {readable} {writable} {atom}")?;
-        }
-        for atoms in &task.served {
-            writeln!(f, "; served")?;
-            atoms.iter().try_for_each(|atom| writeln!(f, "; serves {atom}"))?;
-        }
-        for Robot { name, skills, busy_for, pace } in &task.robots {
-            writeln!(f, "; robot {name} {}\n; pace {pace}", words(skills))?;
-            if *busy_for > 0.0 {
-                writeln!(f, "; busy-for {busy_for}")?;
-            }
-        }
-        let (term, steps) = match start {
-            Start::Empty => return Ok(()),
-            Start::Kept(steps) => ("kept", steps),
-            Start::Rival(steps) => ("rival", steps),
-        };
-        writeln!(f, "; {term}")?;
-        steps
-            .iter()
-            .try_for_each(|step| writeln!(f, "; step {} {} {}", step.start, step.action, words(&step.args)))
-    }
-}
-
-impl fmt::Display for Rebid {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    pub fn call(&self) -> Call {
         let task = &self.task;
         let values = task
             .values
@@ -209,27 +81,10 @@ impl fmt::Display for Rebid {
         };
         let mut domain = task.domain.clone();
         task.timing.pack(&mut domain, &mut problem.init);
-        f.write_str(HEADER)?;
-        self.write_terms(f)?;
-        write!(f, "{}{DOMAIN}{domain}", Call::new(Terms::default(), problem))
+        let mut terms = Vec::new();
+        encode_value(self, &mut terms);
+        Call::Team { terms, problem: Compact(&problem).to_string(), domain: domain.to_string() }
     }
-}
-
-/// Writes a `goal` line, and then a line for each of that goal's properties.
-fn write_goal(goal: &Goal, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    writeln!(f, "; goal {}", goal.condition.to_string().replace('\n', " "))?;
-    goal.penalty.iter().try_for_each(|penalty| writeln!(f, "; penalty {penalty}"))?;
-    goal.after.iter().try_for_each(|earlier| writeln!(f, "; after {earlier}"))?;
-    goal.robots.iter().try_for_each(|robots| writeln!(f, "; by {}", words(robots)))?;
-    if goal.is_lasting { Ok(()) } else { writeln!(f, "; passing") }
-}
-
-fn names(text: &str) -> Vec<Name> {
-    text.split_whitespace().map(Name::new).collect()
-}
-
-fn words(names: &[Name]) -> String {
-    Vec::from_iter(names.iter().map(Name::as_str)).join(" ")
 }
 
 fn slot((rank, step): (usize, &PlannedStep)) -> Slot {
@@ -257,9 +112,14 @@ pub fn planned_steps(acts: &[Act], slots: &[Slot]) -> Option<Vec<PlannedStep>> {
 #[cfg(test)]
 mod tests {
     use lamma_pddl::ast::GroundAtom;
-    use lamma_pddl::{parse_timed_domain, parse_timed_problem};
+    use lamma_pddl::{parse_condition, parse_timed_domain, parse_timed_problem};
+    use lamma_timeline::{Goal, Prices, Robot};
 
     use super::*;
+
+    fn names(text: &str) -> Vec<Name> {
+        text.split(' ').map(Name::new).collect()
+    }
 
     fn rebid() -> Rebid {
         let domain = "(define (domain d) (:predicates (lit ?l) (day)) (:functions (used))
@@ -308,7 +168,7 @@ mod tests {
     #[test]
     fn a_call_is_read_as_it_was_written() {
         let written = rebid();
-        let read = Rebid::parse(&written.to_string()).unwrap();
+        let read = Rebid::of(&written.call()).unwrap();
         assert_eq!((&read.start, read.options, read.time), (&written.start, written.options, written.time));
         assert_eq!((&read.task.robots, &read.task.prices), (&written.task.robots, &written.task.prices));
         assert_eq!(read.task.goals, written.task.goals);
@@ -330,11 +190,10 @@ mod tests {
 
     #[test]
     fn a_damaged_call_is_refused() {
-        let text = rebid().to_string();
-        for (old, new) in
-            [("; seed 7", "; seed x"), ("; rival\n", ""), (DOMAIN, ""), ("; now 1.5", "; now inf")]
-        {
-            assert!(Rebid::parse(&text.replace(old, new)).is_err(), "{old}");
+        let Call::Team { terms, problem, domain } = rebid().call() else { panic!("it is for the team") };
+        for terms in [&terms[1..], &terms[..terms.len() - 1], &[&terms[..], &[0]].concat()] {
+            let call = Call::Team { terms: terms.to_vec(), problem: problem.clone(), domain: domain.clone() };
+            assert!(Rebid::of(&call).is_err());
         }
     }
 }

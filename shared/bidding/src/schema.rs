@@ -1,19 +1,11 @@
 //! Queries and small edits on action schemas whose first parameter is the actor.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Atom, Condition, Decimal, Domain, FunctionTerm, Metric, NumericExpr};
+use lamma_pddl::ast::{Action, Condition, Decimal, Domain, FunctionTerm, Metric, NumericExpr};
 #[doc(inline)]
 pub use lamma_structure::actions::{
     atoms, conjuncts, effects, fluents, functions, has_actor, named_objects, objects_in, own_changes, tests,
 };
-
-/// The atoms about its actor that an action adds in place of another of the same predicate, such as `(at ?r ?to)`.
-// Released. lamma itself asks the table of roles, which tells a place from a tool or a load.
-pub fn destinations(action: &Action) -> Vec<&Atom> {
-    let (deleted, mut added) = own_changes(action);
-    added.retain(|to| deleted.iter().any(|from| from.predicate == to.predicate && from != to));
-    added
-}
 
 /// Adds a precondition.
 pub fn require(action: &mut Action, condition: Condition) {

@@ -1,10 +1,9 @@
 //! The receiving half that all transports share: what is decoded, what is refused, and the counts.
 
-use lamma_protocol::internal::{Packet, decode};
-use lamma_protocol::{Envelope, Frame, Topic, codec};
+use lamma_protocol::codec::decode;
+use lamma_protocol::{Envelope, Frame, Topic};
 
 use crate::Received;
-use crate::typed::Arrival;
 
 /// What an endpoint has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,58 +27,34 @@ pub struct Inbox {
 
 impl Inbox {
     /// Hands on the message in `bytes`, or drops it. Returns whether it was handed on.
-    pub fn message(&mut self, topic: Topic, bytes: &[u8], sink: &mut dyn FnMut(Received<'_>)) -> bool {
-        match codec::decode(bytes) {
-            Ok(envelope) => self.envelope(topic, envelope, sink),
+    pub(crate) fn take_bytes(
+        &mut self,
+        topic: Topic,
+        bytes: &[u8],
+        sink: &mut dyn FnMut(Received<'_>),
+    ) -> bool {
+        match decode(topic, bytes) {
+            Ok(envelope) => self.take_envelope(topic, envelope, sink),
             Err(error) => self.refuse(topic, &error),
         }
     }
 
-    /// Hands on a decoded message.
-    pub fn envelope(&mut self, topic: Topic, envelope: Envelope, sink: &mut dyn FnMut(Received<'_>)) -> bool {
+    pub(crate) fn take_envelope(
+        &mut self,
+        topic: Topic,
+        envelope: Envelope,
+        sink: &mut dyn FnMut(Received<'_>),
+    ) -> bool {
         self.stats.received += 1;
         sink(Received::Message(topic, envelope));
         true
     }
 
-    /// Hands on the frame in `words`, or drops it. Returns whether it was handed on.
-    pub fn frame(&mut self, words: &[u64], sink: &mut dyn FnMut(Received<'_>)) -> bool {
-        self.take_frame(words, &mut |arrival| {
-            if let Arrival::Frame(frame) = arrival {
-                sink(Received::Frame(frame));
-            }
-        })
-    }
-
-    /// [`Inbox::message`] with a typed message.
-    pub(crate) fn take_bytes(
-        &mut self,
-        topic: Topic,
-        bytes: &[u8],
-        sink: &mut dyn FnMut(Arrival<'_>),
-    ) -> bool {
-        match decode(topic, bytes) {
-            Ok(packet) => self.take_packet(topic, packet, sink),
-            Err(error) => self.refuse(topic, &error),
-        }
-    }
-
-    pub(crate) fn take_packet(
-        &mut self,
-        topic: Topic,
-        packet: Packet,
-        sink: &mut dyn FnMut(Arrival<'_>),
-    ) -> bool {
-        self.stats.received += 1;
-        sink(Arrival::Message(topic, packet));
-        true
-    }
-
-    pub(crate) fn take_frame(&mut self, words: &[u64], sink: &mut dyn FnMut(Arrival<'_>)) -> bool {
+    pub(crate) fn take_frame(&mut self, words: &[u64], sink: &mut dyn FnMut(Received<'_>)) -> bool {
         match Frame::new(words) {
             Ok(frame) => {
                 self.stats.received += 1;
-                sink(Arrival::Frame(frame));
+                sink(Received::Frame(frame));
                 true
             }
             Err(error) => self.refuse(Topic::Frame, &error),

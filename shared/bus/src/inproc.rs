@@ -8,7 +8,6 @@ use std::time::{Duration, Instant};
 
 use lamma_protocol::{Node, Topic};
 
-use crate::typed::{Arrival, receive_released};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
 /// The bus of one run: open an endpoint on it for every node.
@@ -117,10 +116,6 @@ impl Bus for Inproc {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
-        receive_released(self, sink)
-    }
-
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         let mut count = 0;
         for (topic, seen) in &mut self.reads {
             let Some(level) = self.hub.newer(*topic, *seen) else { continue };

@@ -37,33 +37,12 @@ pub struct Journal {
     count: Option<File>,
 }
 
-/// What lamma's crates share among themselves. It is no interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    use std::fs::File;
-
-    use super::Journal;
-
-    /// After each append, the journal notes in `count` how many records it has ever kept, as 20 digits and a line feed.
-    /// The number never runs ahead of the disk, so a journal with fewer records has lost some.
-    pub fn with_count(journal: Journal, count: File) -> Journal {
-        let journal = Journal { count: Some(count), ..journal };
-        journal.note_count();
-        journal
-    }
-
-    /// Lets a snapshot replace everything before it, as in a durable journal.
-    pub fn compacting(journal: Journal) -> Journal {
-        Journal { compacts: true, ..journal }
-    }
-
-    /// How many records snapshots have replaced, as the first line of a journal says.
-    pub fn replaced_records(journal: &[u8]) -> u64 {
-        let first = journal.split(|byte| *byte == b'\n').next().unwrap_or_default();
-        let head = first.splitn(2, |byte| *byte == b' ').nth(1).unwrap_or_default();
-        let head: serde_json::Value = serde_json::from_slice(head).unwrap_or_default();
-        head["replaced"].as_u64().unwrap_or(0)
-    }
+/// How many records snapshots have replaced, as the first line of a journal says.
+pub fn replaced_records(journal: &[u8]) -> u64 {
+    let first = journal.split(|byte| *byte == b'\n').next().unwrap_or_default();
+    let head = first.splitn(2, |byte| *byte == b' ').nth(1).unwrap_or_default();
+    let head: serde_json::Value = serde_json::from_slice(head).unwrap_or_default();
+    head["replaced"].as_u64().unwrap_or(0)
 }
 
 /// Why a journal cannot be used.
@@ -120,6 +99,19 @@ impl Journal {
         Ok((Journal { durable: true, compacts: true, ..journal }, records))
     }
 
+    /// After each append, the journal notes in `count` how many records it has ever kept, as 20 digits and a line feed.
+    /// The number never runs ahead of the disk, so a journal with fewer records has lost some.
+    pub fn with_count(self, count: File) -> Journal {
+        let journal = Journal { count: Some(count), ..self };
+        journal.note_count();
+        journal
+    }
+
+    /// Lets a snapshot replace everything before it, as in a durable journal.
+    pub fn compacting(self) -> Journal {
+        Journal { compacts: true, ..self }
+    }
+
     fn read(path: &Path, of: &str) -> Result<(Journal, Vec<String>), JournalError> {
         let fail = |verb| move |source| JournalError::Io { verb, path: path.into(), source };
         let mut options = OpenOptions::new();
@@ -152,7 +144,7 @@ impl Journal {
         file.seek(SeekFrom::Start(whole as u64)).map_err(fail("read"))?;
         let path = path.to_path_buf();
         if let Some(contents) = contents {
-            let written = internal::replaced_records(&bytes) + contents.records.len() as u64;
+            let written = replaced_records(&bytes) + contents.records.len() as u64;
             let records = contents.records.into_iter().map(str::to_owned).collect();
             return Ok((
                 Journal {
@@ -240,7 +232,7 @@ impl Journal {
     }
 
     /// The run is over: nobody shall go on from here, unless the journal is durable.
-    pub fn end(&mut self) -> Result<(), JournalError> {
+    pub(crate) fn end(&mut self) -> Result<(), JournalError> {
         if self.durable { Ok(()) } else { self.append([END.to_owned()]) }
     }
 

@@ -1,21 +1,18 @@
 //! Transports under one trait, and the driver that runs a machine on one.
 //!
-//! For users: [`Bus`], its three implementations, and [`driver`]. The rest serves lamma's launcher.
-//!
 //! A [`Bus`] is the endpoint of one node of a run. Messages are state snapshots: on every topic the newest wins, and a
 //! late joiner still gets it. A *frame* is the snapshot of the world state. Everything that knows clocks, threads,
 //! shared memory or file descriptors is in this crate; the state machines know none of it.
 //!
 //! ```
 //! use lamma_bus::{Bus, inproc::Hub};
-//! use lamma_protocol::message::Command;
 //! use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
 //!
 //! let hub = Hub::new(1);
 //! let mut supervisor = hub.open(Node::Supervisor).unwrap();
 //! let mut coordinator = hub.open(Node::Coordinator).unwrap();
 //! let revision = Revision { incarnation: 0, number: 1 };
-//! supervisor.publish(Topic::Command, &Envelope { revision, message: Message::Command(Command::default()) })?;
+//! supervisor.publish(Topic::Command, &Envelope { revision, message: Message::Liveness(Default::default()) })?;
 //! assert_eq!(coordinator.receive(&mut |_| {}), 1);
 //! # Ok::<(), lamma_bus::PublishError>(())
 //! ```
@@ -30,7 +27,6 @@
 //! | [`driver`] | feeds a [`Machine`](lamma_protocol::Machine) from a bus, a clock and its worker threads |
 //! | [`journal`] | what a machine must not forget, in a file |
 //! | [`process`] | what the processes of a run need from the operating system |
-//! | [`trace`] | inputs as JSON lines, to replay a run |
 
 pub mod bridge;
 pub mod content;
@@ -43,27 +39,17 @@ mod inbox;
 pub mod inproc;
 pub mod journal;
 pub mod process;
-pub mod trace;
-mod typed;
 #[cfg(feature = "zenoh")]
 pub mod zenoh;
 
 use std::task::Waker;
 use std::time::Duration;
 
-use lamma_protocol::internal::{Interest, Packet};
-use lamma_protocol::{AgentId, Awaits, Envelope, Frame, Node, Topic, codec};
+use lamma_protocol::{AgentId, Awaits, Envelope, Frame, Interest, Node, Topic, codec};
 
 pub use error::{PublishError, WaitError};
-pub use inbox::{Inbox, Stats};
-use typed::Arrival;
-
-/// What lamma's crates share among themselves. It is no interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::driver::typed::{Settings, Sink};
-    pub use crate::typed::{Arrival, receive_released};
-}
+pub(crate) use inbox::Inbox;
+pub use inbox::Stats;
 
 /// The endpoint of one node of a run.
 ///
@@ -93,11 +79,9 @@ pub trait Bus {
 
     /// Lets the transport hold messages back until [`Bus::end_batch`], to send them together and wake each reader once.
     /// What injects faults does not pass this on, so each of its faults still hits one message.
-    #[doc(hidden)]
     fn begin_batch(&mut self) {}
 
     /// Sends what was held back.
-    #[doc(hidden)]
     fn end_batch(&mut self) -> Result<(), PublishError> {
         Ok(())
     }
@@ -118,7 +102,6 @@ pub trait Bus {
 
     /// Lets a robot's endpoint hand over only those frames, and only those parts of them, that meet its interest. A
     /// transport that gains nothing by it does not call `interest`.
-    #[doc(hidden)]
     fn follow(&mut self, interest: &dyn Fn() -> Option<Interest>) {
         let _ = interest;
     }
@@ -131,34 +114,13 @@ pub trait Bus {
 
     /// Publishes a message, replacing what was said on the topic before.
     fn publish(&mut self, topic: Topic, envelope: &Envelope) -> Result<(), PublishError> {
-        let bytes = codec::encode(envelope).map_err(|source| PublishError::Encode { topic, source })?;
-        self.publish_bytes(topic, &bytes)
-    }
-
-    /// [`Bus::publish`] with a typed message.
-    #[doc(hidden)]
-    fn publish_typed(&mut self, topic: Topic, packet: &Packet) -> Result<(), PublishError> {
-        let encoded = lamma_protocol::internal::encode(packet);
+        let encoded = codec::encode(envelope);
         let bytes = encoded.map_err(|source| PublishError::Encode { topic, source })?;
-        if packet.payload.is_shown_by_a_frame() {
+        if envelope.message.is_shown_by_a_frame() {
             self.publish_quietly(topic, &bytes)
         } else {
             self.publish_bytes(topic, &bytes)
         }
-    }
-
-    /// [`Bus::receive`] with typed messages. Drivers call this one.
-    #[doc(hidden)]
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
-        self.receive(&mut |received| {
-            sink(match received {
-                Received::Message(topic, envelope) => {
-                    Arrival::Message(topic, Packet::from_envelope(topic, envelope))
-                }
-                Received::Frame(frame) => Arrival::Frame(frame),
-                Received::PeerHint(agent) => Arrival::PeerHint(agent),
-            })
-        })
     }
 }
 
@@ -195,16 +157,12 @@ impl<B: Bus + ?Sized> Bus for Box<B> {
         (**self).follow(interest);
     }
 
-    fn publish_typed(&mut self, topic: Topic, packet: &Packet) -> Result<(), PublishError> {
-        (**self).publish_typed(topic, packet)
+    fn publish(&mut self, topic: Topic, envelope: &Envelope) -> Result<(), PublishError> {
+        (**self).publish(topic, envelope)
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
         (**self).receive(sink)
-    }
-
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
-        (**self).receive_typed(sink)
     }
 
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {
@@ -222,6 +180,7 @@ impl<B: Bus + ?Sized> Bus for Box<B> {
 
 /// Something new on a topic.
 #[derive(Debug)]
+#[expect(clippy::large_enum_variant, reason = "most values are messages, which a box would only slow down")]
 pub enum Received<'a> {
     /// A message.
     Message(Topic, Envelope),

@@ -21,7 +21,6 @@ use rustix::process::{Pid, Resource, Rlimit, Signal};
 const ORPHANED: i32 = 30;
 
 /// A command that starts this very program, also after its file has been replaced or removed.
-#[doc(hidden)]
 pub fn own_program() -> Command {
     // The path is preferred, since the kernel names a process after it. That of a replaced file ends in " (deleted)".
     if let Some(path) = std::env::current_exe().ok().filter(|path| path.exists()) {
@@ -33,7 +32,6 @@ pub fn own_program() -> Command {
 }
 
 /// Gives a process that [`own_program`] has started its usual name, by which `ps` and `lamma top` know it.
-#[doc(hidden)]
 pub fn restore_own_name() {
     const NAME: &str = "/proc/self/comm";
     let program = std::env::args_os().next().unwrap_or_default();
@@ -125,7 +123,6 @@ extern "C" fn begin_anew(_signal: i32) {
 
 /// Has all threads allocate from one heap, where glibc would map another for each. For a process of which there are
 /// thousands, and whose threads take turns.
-#[doc(hidden)]
 pub fn use_one_heap() {
     #[cfg(target_env = "gnu")]
     // SAFETY: it only sets a parameter. If that fails, the process needs a little more memory.
@@ -167,14 +164,12 @@ pub fn thread_time() -> Duration {
 }
 
 /// Processor time, user and system, of this process and of the descendants that have been waited for.
-#[doc(hidden)]
 pub fn cpu_time() -> Duration {
     cpu_time_of(libc::RUSAGE_SELF) + cpu_time_of_children()
 }
 
 /// Processor time, user and system, of the descendants that have been waited for.
-#[doc(hidden)]
-pub fn cpu_time_of_children() -> Duration {
+pub(crate) fn cpu_time_of_children() -> Duration {
     cpu_time_of(libc::RUSAGE_CHILDREN)
 }
 

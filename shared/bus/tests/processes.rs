@@ -29,7 +29,7 @@ fn words(version: u64) -> Vec<u64> {
 
 fn ack(number: u64) -> Envelope {
     let verdict = Verdict::Applied { version: number };
-    let message = Message::Ack(Ack { epoch: Epoch(1), step: StepIndex(0), verdict });
+    let message = Message::Ack(AgentId(0), Ack { epoch: Epoch(1), step: StepIndex(0), verdict });
     Envelope { revision: Revision { incarnation: 0, number }, message }
 }
 

@@ -150,7 +150,7 @@ fn note<'w>(
 
 impl Capacity<'_> {
     /// Whether it is room for one. False for a fact such as `(dirty ?p)`, which an action other than leaving resets.
-    pub fn is_room(&self, site: &Site<'_>, positions: &Positions<'_>) -> bool {
+    pub(crate) fn is_room(&self, site: &Site<'_>, positions: &Positions<'_>) -> bool {
         (self.is_given_back || self.is_never_renewed(site, positions))
             && self.is_mostly_kept(site, positions)
             && !self.is_threshold(site)
@@ -186,7 +186,12 @@ impl Capacity<'_> {
     }
 
     /// Whether every action should keep it. Where only some places have the fact, those that ignore it are for the others.
-    pub fn is_invariant(&self, site: &Site<'_>, positions: &Positions<'_>, all: &[Capacity<'_>]) -> bool {
+    pub(crate) fn is_invariant(
+        &self,
+        site: &Site<'_>,
+        positions: &Positions<'_>,
+        all: &[Capacity<'_>],
+    ) -> bool {
         self.is_room(site, positions) && (!self.is_given_back || self.unavailable(site, all).is_empty())
     }
 
@@ -204,7 +209,7 @@ impl Capacity<'_> {
     }
 
     /// The actions that fill it, each with its fact.
-    pub fn entering<'a>(
+    pub(crate) fn entering<'a>(
         &self,
         site: &'a Site<'a>,
         positions: &'a Positions<'a>,
@@ -216,7 +221,7 @@ impl Capacity<'_> {
 
     /// The positions that an action fills, or leaves, each with the capacity's fact. Where one occupant replaces
     /// another, the place counts as neither filled nor left.
-    pub fn changed<'a>(
+    pub(crate) fn changed<'a>(
         &self,
         positions: &'a Positions<'a>,
         schema: &'a Schema<'a>,
@@ -244,7 +249,7 @@ impl Capacity<'_> {
     }
 
     /// The initial positions that fill it, each with its place or gripper. There are none unless it has one argument.
-    pub fn filled<'s>(&self, site: &'s Site<'_>) -> Vec<(&'s Name, &'s GroundAtom)> {
+    pub(crate) fn filled<'s>(&self, site: &'s Site<'_>) -> Vec<(&'s Name, &'s GroundAtom)> {
         let [argument] = self.arguments[..] else { return Vec::new() };
         let facts = site.facts_of(self.filled_by).iter();
         let filling = facts.filter(|fact| site.kinds.contains(&self.occupants, &fact.args[self.key]));

@@ -1,9 +1,8 @@
 //! The invariants of a site, each as a *group* of facts of which one should hold: the positions of a robot or load,
 //! or the occupants of a place or gripper. The rules `surplus`, `loss` and `overlap` seek steps that break them.
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term, TypedName};
-use lamma_pddl::internal::{all, any, not};
+use lamma_pddl::{Name, all, any, not};
 
 use crate::capacities::Capacity;
 use crate::harm::OCCUPANT;
@@ -130,7 +129,7 @@ impl<'a> Group<'a> {
     }
 
     /// For a place or gripper: who counts as its occupant. One predicate may also place others.
-    pub fn occupants(&self) -> Option<&'a KindSet> {
+    pub(crate) fn occupants(&self) -> Option<&'a KindSet> {
         match self.owner {
             Owner::Room { capacity, .. } => Some(&capacity.occupants),
             _ => None,
@@ -153,7 +152,7 @@ impl<'a> Group<'a> {
     }
 
     /// The action's adds, or deletes, of the group's facts.
-    pub fn changes(&self, holds: bool) -> impl Iterator<Item = &'a Change<'a>> {
+    pub(crate) fn changes(&self, holds: bool) -> impl Iterator<Item = &'a Change<'a>> {
         self.schema.changes.iter().filter(move |change| change.holds == holds && self.contains(change.atom))
     }
 
@@ -164,7 +163,7 @@ impl<'a> Group<'a> {
         self.schema.written(true).filter(is_about_object)
     }
 
-    pub fn sources(&self) -> Vec<Source<'_>> {
+    pub(crate) fn sources(&self) -> Vec<Source<'_>> {
         let schema = self.schema;
         let old = schema.written(false).chain(schema.required(true)).filter(|atom| self.contains(atom));
         let literals = match self.room() {
@@ -182,7 +181,7 @@ impl<'a> Group<'a> {
     }
 
     /// That some fact of the group holds, other than the `excepted` ones.
-    pub fn other_than(&self, site: &Site<'_>, excepted: &[&Atom]) -> Condition {
+    pub(crate) fn other_than(&self, site: &Site<'_>, excepted: &[&Atom]) -> Condition {
         any(self.patterns.iter().map(|pattern| {
             let declared = site.world.task.domain.predicates.iter().find(|it| it.name == *pattern.predicate);
             let (mut variables, mut args) = (Vec::new(), Vec::new());
@@ -211,7 +210,7 @@ impl<'a> Group<'a> {
     }
 
     /// What it means that two of its facts hold.
-    pub fn consequence(&self) -> String {
+    pub(crate) fn consequence(&self) -> String {
         match &self.owner {
             Owner::Object { term, .. } | Owner::Workpiece(term) => format!("{term} can be in two places"),
             Owner::Equipment(predicate) => format!("`{predicate}` can be true for two places at once"),

@@ -1,7 +1,7 @@
 //! What a check fears of an action, as conditions on the states around one of its steps.
 
 use lamma_pddl::ast::{Atom, Condition, FunctionTerm, Term};
-use lamma_pddl::internal::{all, not};
+use lamma_pddl::{all, not};
 
 use crate::kinds::KindSet;
 use crate::schema::Schema;
@@ -51,7 +51,7 @@ impl<'a> Harm<'a> {
         }
     }
 
-    pub fn given(self, before: impl IntoIterator<Item = Condition>) -> Self {
+    pub(crate) fn given(self, before: impl IntoIterator<Item = Condition>) -> Self {
         Harm { before: all(before), ..self }
     }
 
@@ -63,15 +63,15 @@ impl<'a> Harm<'a> {
         Harm { moment, ..self }
     }
 
-    pub fn showing(self, number: &'a FunctionTerm) -> Self {
+    pub(crate) fn showing(self, number: &'a FunctionTerm) -> Self {
         Harm { number: Some(number), ..self }
     }
 
-    pub fn among(self, occupants: Option<&'a KindSet>) -> Self {
+    pub(crate) fn among(self, occupants: Option<&'a KindSet>) -> Self {
         Harm { occupants, ..self }
     }
 
-    pub fn unlikely(self) -> Self {
+    pub(crate) fn unlikely(self) -> Self {
         Harm { is_likely: false, ..self }
     }
 }

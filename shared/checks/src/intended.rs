@@ -33,7 +33,7 @@ struct End<'w> {
 
 impl<'w> Positions<'w> {
     /// Finds the moves that lack their add or their delete.
-    pub fn add_intended_robots(&mut self, site: &Site<'w>) {
+    pub(crate) fn add_intended_robots(&mut self, site: &Site<'w>) {
         for schema in &site.schemas {
             for from in schema.written(false) {
                 self.add_move(site, schema, from, true);
@@ -78,7 +78,7 @@ impl<'w> Positions<'w> {
     }
 
     /// Finds the pickups that lack an effect, and those whose fact names no carrier.
-    pub fn add_intended_loads(&mut self, site: &Site<'w>) {
+    pub(crate) fn add_intended_loads(&mut self, site: &Site<'w>) {
         let transfers = Vec::from_iter(site.schemas.iter().flat_map(|schema| self.transfers(site, schema)));
         let pickups = transfers.iter().filter(|it| it.from.is_at_place && !it.to.is_at_place);
         let mut cycles = Vec::from_iter(pickups.filter_map(|pickup| Cycle::of(site, pickup, &transfers)));
@@ -100,7 +100,7 @@ impl<'w> Positions<'w> {
     }
 
     /// Finds the loads in moves with an effect such as `(forall (?b) (when (on ?b ?r) (at ?b ?to)))`.
-    pub fn add_attached_loads(&mut self, site: &Site<'w>) {
+    pub(crate) fn add_attached_loads(&mut self, site: &Site<'w>) {
         for schema in &site.schemas {
             let Some(actor) = schema.actor.as_ref().filter(|_| self.is_move(schema)) else { continue };
             for load in schema.quantified.iter().copied().map(variable) {

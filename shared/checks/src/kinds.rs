@@ -5,10 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, GroundAtom, Term, TypedName};
-use lamma_pddl::internal::Objects;
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_pddl::{Name, Objects};
 
 /// The initial facts, by predicate.
 pub(crate) type Facts<'w> = BTreeMap<&'w Name, Vec<&'w GroundAtom>>;
@@ -27,7 +26,7 @@ impl KindSet {
     }
 
     /// Whether this is a subset of `other`. False for the empty set, so that a type without objects matches nothing.
-    pub fn is_within(&self, other: &KindSet) -> bool {
+    pub(crate) fn is_within(&self, other: &KindSet) -> bool {
         !self.0.is_empty() && self.0.is_subset(&other.0)
     }
 
@@ -120,7 +119,7 @@ impl<'w> Kinds<'w> {
         KindSet((0..self.kinds.len()).filter(|&index| keeps(index, &self.kinds[index])).collect())
     }
 
-    pub fn of_object(&self, object: &Name) -> KindSet {
+    pub(crate) fn of_object(&self, object: &Name) -> KindSet {
         KindSet(self.of_object.get(object).copied().into_iter().collect())
     }
 
@@ -133,7 +132,7 @@ impl<'w> Kinds<'w> {
     }
 
     /// The objects of these kinds, but for the first `count` of each.
-    pub fn beyond(&self, set: &KindSet, count: usize) -> BTreeSet<&'w Name> {
+    pub(crate) fn beyond(&self, set: &KindSet, count: usize) -> BTreeSet<&'w Name> {
         let mut seen = vec![0; self.kinds.len()];
         let later = self.of_object.iter().filter(|(_, index)| {
             seen[**index] += 1;
@@ -143,12 +142,12 @@ impl<'w> Kinds<'w> {
     }
 
     /// The robots that have this action.
-    pub fn able_to(&self, action: &Name) -> KindSet {
+    pub(crate) fn able_to(&self, action: &Name) -> KindSet {
         self.filtered(|_, kind| kind.actions.contains(action))
     }
 
     /// What a variable can stand for in an action that requires these static facts, and names these atoms.
-    pub fn of_variable(&self, variable: &TypedName, statics: &[&Atom], atoms: &[&Atom]) -> KindSet {
+    pub(crate) fn of_variable(&self, variable: &TypedName, statics: &[&Atom], atoms: &[&Atom]) -> KindSet {
         let term = Term::Variable(variable.name.clone());
         let demanded = Vec::from_iter(statics.iter().filter(|atom| atom.args == [term.clone()]));
         let mut set = self.filtered(|index, kind| {

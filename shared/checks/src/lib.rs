@@ -9,7 +9,6 @@
 //! `rules` state harms in the same way, or read the initial state. A world whose actions are balanced needs no search.
 //!
 //! Nothing is inferred from names.
-#![doc(hidden)]
 
 mod capacities;
 mod groups;

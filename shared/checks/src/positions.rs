@@ -25,7 +25,7 @@ pub(crate) enum Role {
 }
 
 impl Role {
-    pub fn is_on_robot(self) -> bool {
+    pub(crate) fn is_on_robot(self) -> bool {
         matches!(self, Role::Carried | Role::Attached)
     }
 }
@@ -49,7 +49,7 @@ pub(crate) struct Placed<'a> {
 
 impl Placed<'_> {
     /// Whether the terms are all among those that say where the object is.
-    pub fn is_at(&self, terms: &[Term]) -> bool {
+    pub(crate) fn is_at(&self, terms: &[Term]) -> bool {
         terms.iter().all(|term| term != self.object && self.atom.args.contains(term))
     }
 }
@@ -74,7 +74,7 @@ impl<'w> Positions<'w> {
     }
 
     /// The atom as a position, if it is one for the objects that it names in this action.
-    pub fn placed<'a>(&'a self, schema: &Schema<'_>, atom: &'a Atom) -> Option<Placed<'a>> {
+    pub(crate) fn placed<'a>(&'a self, schema: &Schema<'_>, atom: &'a Atom) -> Option<Placed<'a>> {
         self.all.iter().filter(|position| *position.predicate == atom.predicate).find_map(|position| {
             let object = atom.args.get(position.key)?;
             schema.kinds(object).overlaps(&position.objects).then_some(Placed { position, atom, object })
@@ -82,17 +82,21 @@ impl<'w> Positions<'w> {
     }
 
     /// The positions that the action always adds, or always deletes.
-    pub fn changed<'a>(&'a self, schema: &'a Schema<'_>, holds: bool) -> impl Iterator<Item = Placed<'a>> {
+    pub(crate) fn changed<'a>(
+        &'a self,
+        schema: &'a Schema<'_>,
+        holds: bool,
+    ) -> impl Iterator<Item = Placed<'a>> {
         schema.certain(holds).filter_map(move |change| self.placed(schema, change.atom))
     }
 
     /// Whether the action may change where its own robot is.
-    pub fn is_move(&self, schema: &Schema<'_>) -> bool {
+    pub(crate) fn is_move(&self, schema: &Schema<'_>) -> bool {
         let mut changed = schema.changes.iter().filter_map(|change| self.placed(schema, change.atom));
         changed.any(|placed| Some(placed.object) == schema.actor.as_ref())
     }
 
-    pub fn is_position(&self, predicate: &Name) -> bool {
+    pub(crate) fn is_position(&self, predicate: &Name) -> bool {
         self.all.iter().any(|position| position.predicate == predicate)
     }
 
@@ -136,7 +140,7 @@ impl<'w> Positions<'w> {
     }
 
     /// Takes a fact that a move leaves for a robot's position, if a robot has one such fact at a time.
-    pub fn add_robot(&mut self, site: &Site<'w>, schema: &Schema<'w>, from: &'w Atom, key: usize) {
+    pub(crate) fn add_robot(&mut self, site: &Site<'w>, schema: &Schema<'w>, from: &'w Atom, key: usize) {
         let robot = &from.args[key];
         let is_robot = |term: &&Term| schema.kinds(term).is_within(&site.kinds.robots);
         if from.args.iter().filter(is_robot).eq([robot])

@@ -8,11 +8,9 @@ use lamma_pddl::ast::{
     Action, AssignOp, Atom, Condition, Effect, FunctionTerm, NumericExpr, Term, TypedName,
 };
 use lamma_pddl::durative::{Around, DurativeAction, Moment};
-use lamma_pddl::internal::terms;
 use lamma_pddl::multi_agent::own_name;
-use lamma_pddl::{Name, Source};
-use lamma_world::World;
-use lamma_world::internal::source_of;
+use lamma_pddl::{Name, Source, terms};
+use lamma_world::{World, source_of};
 
 use crate::kinds::{KindSet, Kinds};
 use crate::location::Location;
@@ -205,55 +203,55 @@ impl<'w> Schema<'w> {
     }
 
     /// The kinds of object that a term can stand for.
-    pub fn kinds(&self, term: &Term) -> &KindSet {
+    pub(crate) fn kinds(&self, term: &Term) -> &KindSet {
         self.kinds.get(term).unwrap_or(&self.no_kinds)
     }
 
     /// Whether the term is the variable of a `forall` effect.
-    pub fn is_quantified(&self, term: &Term) -> bool {
+    pub(crate) fn is_quantified(&self, term: &Term) -> bool {
         self.quantified.iter().any(|declared| variable(declared) == *term)
     }
 
     /// A condition for some values of the variables of `forall` effects.
-    pub fn for_some(&self, condition: Condition) -> Condition {
+    pub(crate) fn for_some(&self, condition: Condition) -> Condition {
         let named = self.quantified.iter().filter(|it| terms(&condition).any(|term| *term == variable(it)));
         Condition::Exists(named.copied().cloned().collect(), Box::new(condition))
     }
 
     /// The atoms that must have this truth value.
-    pub fn required(&self, holds: bool) -> impl Iterator<Item = &'w Atom> {
+    pub(crate) fn required(&self, holds: bool) -> impl Iterator<Item = &'w Atom> {
         self.tests.iter().filter(move |test| test.is_required && test.holds == holds).filter_map(Test::atom)
     }
 
     /// The atoms that are tested for this truth value, whether required or not.
-    pub fn tested(&self, holds: bool) -> impl Iterator<Item = &'w Atom> {
+    pub(crate) fn tested(&self, holds: bool) -> impl Iterator<Item = &'w Atom> {
         self.tests.iter().filter(move |test| test.holds == holds).filter_map(Test::atom)
     }
 
     /// The atoms that may get this truth value.
-    pub fn written(&self, holds: bool) -> impl Iterator<Item = &'w Atom> {
+    pub(crate) fn written(&self, holds: bool) -> impl Iterator<Item = &'w Atom> {
         self.changes.iter().filter(move |change| change.holds == holds).map(|change| change.atom)
     }
 
     /// The changes to this truth value that always happen.
-    pub fn certain(&self, holds: bool) -> impl Iterator<Item = &Change<'w>> {
+    pub(crate) fn certain(&self, holds: bool) -> impl Iterator<Item = &Change<'w>> {
         self.changes.iter().filter(move |change| change.is_certain && change.holds == holds)
     }
 
     /// Whether a durative action makes a change only at its end, although it tests the fact only at its start. Two such steps
     /// can then overlap, and both use the fact.
-    pub fn is_late(&self, change: &Change<'_>) -> bool {
+    pub(crate) fn is_late(&self, change: &Change<'_>) -> bool {
         change.is_at_end
             && !self.tests.iter().any(|test| test.time != TestTime::Start && test.atom() == Some(change.atom))
     }
 
     /// Whether it changes no fact but locks, which it both deletes and adds, such as the one hose of a site.
-    pub fn changes_only_locks(&self) -> bool {
+    pub(crate) fn changes_only_locks(&self) -> bool {
         self.changes.iter().all(|change| self.written(!change.holds).any(|atom| atom == change.atom))
     }
 
     /// Whether it replaces a fact between its robot and other robots, such as whom it follows or stands behind.
-    pub fn changes_leader(&self, robots: &KindSet) -> bool {
+    pub(crate) fn changes_leader(&self, robots: &KindSet) -> bool {
         let is_own = |atom: &&Atom| {
             self.actor.as_ref().is_some_and(|actor| atom.args.contains(actor))
                 && atom.args.len() > 1
@@ -265,7 +263,7 @@ impl<'w> Schema<'w> {
     }
 
     /// How often its conditions and effects name a term.
-    pub fn uses_of(&self, term: &Term) -> usize {
+    pub(crate) fn uses_of(&self, term: &Term) -> usize {
         let tested = self.tests.iter().flat_map(|test| terms(test.leaf));
         let changed = self.changes.iter().flat_map(|change| &change.atom.args);
         let updated = self.updates.iter().flat_map(|update| &update.target.args);
@@ -278,7 +276,7 @@ impl<'w> Schema<'w> {
     }
 
     /// The remedy of adding a condition. `time` is for a durative action, such as `at start`.
-    pub fn add_to_condition(&self, time: &str, condition: &str) -> String {
+    pub(crate) fn add_to_condition(&self, time: &str, condition: &str) -> String {
         match self.duration {
             Some(_) => format!("add ({time} {condition}) to its condition"),
             None => format!("add {condition} to its precondition"),
@@ -286,7 +284,7 @@ impl<'w> Schema<'w> {
     }
 
     /// The remedy of adding an effect. `time` is for a durative action, such as `at end`.
-    pub fn add_to_effect(&self, time: &str, effect: &str) -> String {
+    pub(crate) fn add_to_effect(&self, time: &str, effect: &str) -> String {
         match self.duration {
             Some(_) => format!("add ({time} {effect}) to the effect of `{}`", self.name),
             None => format!("add {effect} to the effect of `{}`", self.name),
@@ -295,7 +293,7 @@ impl<'w> Schema<'w> {
 }
 
 impl<'w> Test<'w> {
-    pub fn atom(&self) -> Option<&'w Atom> {
+    pub(crate) fn atom(&self) -> Option<&'w Atom> {
         match self.leaf {
             Condition::Atom(atom) => Some(atom),
             _ => None,

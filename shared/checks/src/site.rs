@@ -4,12 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Effect, GroundAtom, Init, NumericExpr};
-use lamma_pddl::internal::reads;
+use lamma_pddl::{Name, reads};
 use lamma_structure::actions::fluents;
-use lamma_world::World;
-use lamma_world::internal::{idle, repairs};
+use lamma_world::{World, idle, repairs};
 
 use crate::kinds::{Facts, Kinds};
 use crate::location::Location;
@@ -55,29 +53,29 @@ impl<'w> Site<'w> {
         Site { world, schemas, kinds, changing, facts, numbers, wanted: wanted(world) }
     }
 
-    pub fn facts_of(&self, predicate: &Name) -> &[&'w GroundAtom] {
+    pub(crate) fn facts_of(&self, predicate: &Name) -> &[&'w GroundAtom] {
         self.facts.get(predicate).map_or(&[], Vec::as_slice)
     }
 
-    pub fn is_static(&self, atom: &Atom) -> bool {
+    pub(crate) fn is_static(&self, atom: &Atom) -> bool {
         !self.changing.contains(&atom.predicate)
     }
 
-    pub fn is_derived(&self, atom: &Atom) -> bool {
+    pub(crate) fn is_derived(&self, atom: &Atom) -> bool {
         self.world.task.domain.axioms.iter().any(|axiom| axiom.head.name == atom.predicate)
     }
 
-    pub fn is_timed(&self, predicate: &Name) -> bool {
+    pub(crate) fn is_timed(&self, predicate: &Name) -> bool {
         self.world.timing.literals.iter().any(|literal| literal.atom.predicate == *predicate)
     }
 
     /// Whether some action gives a fact of the predicate this truth value.
-    pub fn is_written(&self, predicate: &Name, holds: bool) -> bool {
+    pub(crate) fn is_written(&self, predicate: &Name, holds: bool) -> bool {
         self.schemas.iter().flat_map(|schema| schema.written(holds)).any(|atom| atom.predicate == *predicate)
     }
 
     /// Whether a duration or the change of some number depends on the function.
-    pub fn is_in_formula(&self, function: &Name) -> bool {
+    pub(crate) fn is_in_formula(&self, function: &Name) -> bool {
         let formulas = self
             .schemas
             .iter()
@@ -86,7 +84,7 @@ impl<'w> Site<'w> {
     }
 
     /// Whether the action's purpose is to see a hidden fact, as with `:observe`.
-    pub fn is_sensing(&self, schema: &Schema<'_>) -> bool {
+    pub(crate) fn is_sensing(&self, schema: &Schema<'_>) -> bool {
         let conditions = self.world.hidden.0.values().flat_map(|hidden| hidden.seen_when.leaves());
         let seen_by = BTreeSet::from_iter(conditions.flat_map(reads).map(|(name, _)| name));
         !schema.changes.is_empty()
@@ -100,7 +98,7 @@ impl<'w> Site<'w> {
     }
 
     /// Where the problem declares an object. A constant of a domain has no such place.
-    pub fn declaration(&self, object: &Name) -> Option<Location<'w>> {
+    pub(crate) fn declaration(&self, object: &Name) -> Option<Location<'w>> {
         let declared = self.world.task.objects.iter().find(|declared| declared.name == *object)?;
         Some(self.at(&declared.name))
     }

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use lamma_world::internal::{Check, printable};
+use lamma_world::{Check, printable};
 
 use crate::harm::Harm;
 use crate::location::Location;
@@ -44,7 +44,7 @@ pub(crate) struct Warnings<'w> {
 }
 
 impl<'w> Warnings<'w> {
-    pub fn except(allowed: &'w [Check], witnesses: Witnesses<'w>) -> Self {
+    pub(crate) fn except(allowed: &'w [Check], witnesses: Witnesses<'w>) -> Self {
         Warnings { allowed, witnesses, found: Vec::new() }
     }
 
@@ -54,7 +54,7 @@ impl<'w> Warnings<'w> {
     }
 
     /// Warns if the harm has a witness.
-    pub fn suspect(
+    pub(crate) fn suspect(
         &mut self,
         harm: &Harm<'_>,
         check: Check,
@@ -80,11 +80,11 @@ impl<'w> Warnings<'w> {
         (!is_known).then_some(Warning { file, line, check, problem, remedy, witness: None })
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.found.is_empty()
     }
 
-    pub fn sorted(mut self) -> Vec<Warning> {
+    pub(crate) fn sorted(mut self) -> Vec<Warning> {
         self.found.sort();
         self.found
     }

@@ -28,18 +28,18 @@ pub(crate) struct Allowance {
 }
 
 impl Allowance {
-    pub const PER_CALL: Allowance =
+    pub(crate) const PER_CALL: Allowance =
         Allowance { matching: 30_000 * STATE, routing: 55_000 * STATE, steps: 1_536 };
 
     /// Each call also goes through the whole team. So a larger team gets more in each, and needs no more calls for a step
     /// of all its robots.
-    pub fn of_team(robots: usize) -> Allowance {
+    pub(crate) fn of_team(robots: usize) -> Allowance {
         let (Allowance { matching, routing, steps }, factor) =
             (Allowance::PER_CALL, robots.div_ceil(ROBOTS_PER_ALLOWANCE).max(1));
         Allowance { matching: factor * matching, routing: factor * routing, steps: factor * steps }
     }
 
-    pub fn is_used_up(self) -> bool {
+    pub(crate) fn is_used_up(self) -> bool {
         self.matching == 0 || self.routing == 0
     }
 }
@@ -56,16 +56,16 @@ impl Effort {
         self.spent.fetch_add(amount, Ordering::Relaxed);
     }
 
-    pub fn spent(&self) -> usize {
+    pub(crate) fn spent(&self) -> usize {
         self.spent.load(Ordering::Relaxed)
     }
 
     /// Allows so much from now on.
-    pub fn allow(&mut self, amount: usize) {
+    pub(crate) fn allow(&mut self, amount: usize) {
         self.limit = self.spent().saturating_add(amount);
     }
 
-    pub fn is_exhausted(&self) -> bool {
+    pub(crate) fn is_exhausted(&self) -> bool {
         self.spent() >= self.limit
     }
 }

@@ -126,16 +126,16 @@ pub(crate) struct BeforeWork {
 }
 
 impl Entry {
-    pub fn tier(&self) -> Tier {
+    pub(crate) fn tier(&self) -> Tier {
         let Urgency { priority, is_pressed, .. } = self.job.urgency;
         Tier { priority, is_pressed: is_pressed || self.is_at_risk }
     }
 
-    pub fn allows(&self, robot: RobotId) -> bool {
+    pub(crate) fn allows(&self, robot: RobotId) -> bool {
         self.job.robots.as_ref().is_none_or(|robots| robots.contains(&robot))
     }
 
-    pub fn visits(&self, job: JobId, recipe: usize) -> Vec<Visit> {
+    pub(crate) fn visits(&self, job: JobId, recipe: usize) -> Vec<Visit> {
         let stops = self.job.recipes[recipe].iter().enumerate();
         stops.map(|(index, &stop)| Visit { job, purpose: Purpose::Stop { recipe, index }, stop }).collect()
     }

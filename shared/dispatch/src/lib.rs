@@ -5,7 +5,6 @@
 //!
 //! The crate knows nothing of PDDL. Its caller, the [`Floor`], judges and commits each step, so a step that the model here
 //! gets wrong is refused and another one is tried. [`Dispatcher::stalled`] names the jobs that need a planner.
-#![doc(hidden)]
 
 mod admission;
 mod assign;

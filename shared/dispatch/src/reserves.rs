@@ -12,17 +12,17 @@ pub(crate) struct Reserves {
 }
 
 impl Reserves {
-    pub fn by_place(energies: Vec<f64>) -> Reserves {
+    pub(crate) fn by_place(energies: Vec<f64>) -> Reserves {
         Reserves { poses: 1, energies }
     }
 
     /// Those for the ways to these chargers. Where none leads, the reserve stays as it is in `self`.
-    pub fn towards(&self, chargers: &[Place], moves: &Graph<f64>) -> Reserves {
+    pub(crate) fn towards(&self, chargers: &[Place], moves: &Graph<f64>) -> Reserves {
         self.arriving_with(&Vec::from_iter(chargers.iter().map(|&charger| (charger, 0.0))), moves)
     }
 
     /// Those for the way to one of these chargers, and from there to the nearest other. `None` if none leads to another.
-    pub fn with_fallback(&self, chargers: &[Place], moves: &Graph<f64>) -> Option<Reserves> {
+    pub(crate) fn with_fallback(&self, chargers: &[Place], moves: &Graph<f64>) -> Option<Reserves> {
         let onward = match PoseGraph::new(moves, moves.edges.len()) {
             Some(graph) => onward_with_turns(chargers, &graph),
             None => chargers.iter().map(|&charger| onward_without_turns(charger, chargers, moves)).collect(),
@@ -75,7 +75,7 @@ impl Reserves {
     }
 
     /// What is enough after arriving at a place. A robot that is not on the map needs nothing.
-    pub fn on_arrival(&self, place: Option<Place>) -> f64 {
+    pub(crate) fn on_arrival(&self, place: Option<Place>) -> f64 {
         place.map_or(0.0, |place| self.in_worst_pose(place))
     }
 
@@ -84,7 +84,7 @@ impl Reserves {
     }
 
     /// What is enough at a place, however the robot arrives there.
-    pub fn in_worst_pose(&self, place: Place) -> f64 {
+    pub(crate) fn in_worst_pose(&self, place: Place) -> f64 {
         self.energies[place * self.poses..][..self.poses].iter().copied().fold(0.0, f64::max)
     }
 }

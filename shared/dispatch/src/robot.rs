@@ -98,41 +98,41 @@ pub(crate) struct Robot {
 }
 
 impl Robot {
-    pub fn has_job(&self, job: JobId) -> bool {
+    pub(crate) fn has_job(&self, job: JobId) -> bool {
         self.agenda.iter().any(|visit| visit.job == job)
     }
 
     /// Where it has to go next.
-    pub fn target(&self) -> Option<Place> {
+    pub(crate) fn target(&self) -> Option<Place> {
         self.agenda.first()?.stop.place
     }
 
     /// Whether its next visit is a recharge.
-    pub fn is_recharging(&self) -> bool {
+    pub(crate) fn is_recharging(&self) -> bool {
         self.agenda.first().is_some_and(|visit| visit.purpose == Purpose::Recharge)
     }
 
     /// The recharge that its route leads to first.
-    pub fn charger_ahead(&self) -> Option<Stop> {
+    pub(crate) fn charger_ahead(&self) -> Option<Stop> {
         self.route.visits().next().filter(|visit| visit.purpose == Purpose::Recharge).map(|visit| visit.stop)
     }
 
-    pub fn lacks_route(&self) -> bool {
+    pub(crate) fn lacks_route(&self) -> bool {
         !self.goals.is_empty() && self.route.visits().next().is_none()
     }
 
     /// Where its route ends.
-    pub fn last_place(&self) -> Option<Place> {
+    pub(crate) fn last_place(&self) -> Option<Place> {
         self.route.moves().next_back().map(|link| link.to).or(self.place)
     }
 
-    pub fn may_take(&self, link: &Link) -> bool {
+    pub(crate) fn may_take(&self, link: &Link) -> bool {
         self.barred.is_empty()
             || !self.barred.contains(&(link.to, None)) && !self.barred.contains(&(link.to, Some(link.from)))
     }
 
     /// Takes a job off its agenda. Nothing is set down for a job that is gone.
-    pub fn drop_job(&mut self, job: JobId) {
+    pub(crate) fn drop_job(&mut self, job: JobId) {
         if self.has_job(job) {
             self.agenda.retain(|visit| visit.job != job && visit.purpose != Purpose::SetDown);
         }

@@ -12,7 +12,7 @@ pub(crate) enum Action {
 
 impl Action {
     /// How long it takes at the usual pace.
-    pub fn duration(&self) -> Time {
+    pub(crate) fn duration(&self) -> Time {
         match self {
             Action::Move(link) => link.duration,
             Action::Work(visit) => visit.stop.duration,
@@ -35,18 +35,18 @@ impl Step {
     }
 
     /// When its robot has to begin to turn.
-    pub fn begin(&self) -> Time {
+    pub(crate) fn begin(&self) -> Time {
         self.start - self.turning
     }
 
-    pub fn link(&self) -> Option<&Link> {
+    pub(crate) fn link(&self) -> Option<&Link> {
         match &self.action {
             Action::Move(link) => Some(link),
             Action::Work(_) => None,
         }
     }
 
-    pub fn visit(&self) -> Option<&Visit> {
+    pub(crate) fn visit(&self) -> Option<&Visit> {
         match &self.action {
             Action::Move(_) => None,
             Action::Work(visit) => Some(visit),
@@ -60,20 +60,20 @@ pub(crate) struct Route {
 }
 
 impl Route {
-    pub fn moves(&self) -> impl DoubleEndedIterator<Item = &Link> {
+    pub(crate) fn moves(&self) -> impl DoubleEndedIterator<Item = &Link> {
         self.steps.iter().filter_map(Step::link)
     }
 
-    pub fn visits(&self) -> impl Iterator<Item = &Visit> {
+    pub(crate) fn visits(&self) -> impl Iterator<Item = &Visit> {
         self.steps.iter().filter_map(Step::visit)
     }
 
     /// When the work of each visit ends.
-    pub fn work_ends(&self) -> impl Iterator<Item = Time> {
+    pub(crate) fn work_ends(&self) -> impl Iterator<Item = Time> {
         self.steps.iter().filter(|step| step.visit().is_some()).map(|step| step.end)
     }
 
-    pub fn replace_first_visit(&mut self, visit: Visit) {
+    pub(crate) fn replace_first_visit(&mut self, visit: Visit) {
         if let Some(step) = self.steps.iter_mut().find(|step| step.visit().is_some()) {
             step.action = Action::Work(visit);
         }
@@ -81,7 +81,7 @@ impl Route {
 
     /// Keeps its visits as far as they agree with the start of `goals`, and drops the later ones. The moves stay, since other
     /// routes rely on them.
-    pub fn keep_visits(&mut self, goals: &[Visit]) {
+    pub(crate) fn keep_visits(&mut self, goals: &[Visit]) {
         let mut kept = self.visits().zip(goals).take_while(|(own, goal)| own == goal).count();
         self.steps.retain(|step| {
             let is_kept = step.visit().is_none() || kept > 0;

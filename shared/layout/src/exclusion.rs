@@ -93,7 +93,7 @@ impl Exclusion {
     }
 
     /// The first node of a node's zone, or else the node itself. One robot fits into each such area.
-    pub fn area(&self, node: usize) -> usize {
+    pub(crate) fn area(&self, node: usize) -> usize {
         self.zones.of[node].map_or(node, |zone| self.zones.members[zone][0])
     }
 }

@@ -25,7 +25,7 @@ pub(crate) struct Segment {
 }
 
 impl Segment {
-    pub fn length(&self) -> f64 {
+    pub(crate) fn length(&self) -> f64 {
         distance(self.from, self.to)
     }
 
@@ -35,7 +35,7 @@ impl Segment {
     }
 
     /// The least distance between two segments; infinite on different levels.
-    pub fn distance(&self, other: &Segment) -> f64 {
+    pub(crate) fn distance(&self, other: &Segment) -> f64 {
         if self.level != other.level {
             return f64::INFINITY;
         }
@@ -78,7 +78,7 @@ pub(crate) struct Nurbs {
 impl Nurbs {
     /// The curve from the first control point to the last, with evenly spaced knots. With one control point more than
     /// its degree it is a Bézier curve.
-    pub fn clamped(degree: usize, controls: Vec<(Point, f64)>) -> Nurbs {
+    pub(crate) fn clamped(degree: usize, controls: Vec<(Point, f64)>) -> Nurbs {
         let degree = degree.min(MAX_DEGREE + 1);
         let spans = controls.len().saturating_sub(degree);
         let knots = (0..=controls.len() + degree).map(|at| at.saturating_sub(degree).min(spans) as f64);

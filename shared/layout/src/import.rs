@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_world::WorldError;
-use lamma_world::internal::{
-    Deliveries, Disconnected, Map, Place, domain_files, parse_map, printable, read_map_text, write_new,
+use lamma_world::{
+    Deliveries, Disconnected, Map, Place, WorldError, domain_files, parse_map, printable, read_map_text,
+    write_new,
 };
 
 use crate::error::{LayoutError, Result};

@@ -19,9 +19,5 @@ mod tests;
 mod text;
 mod write;
 
-/// For the `lamma` command; not a stable interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::import::{Imported, Options, import};
-    pub use crate::placement::DEFAULT_ROBOTS;
-}
+pub use import::{Imported, Options, import};
+pub use placement::DEFAULT_ROBOTS;

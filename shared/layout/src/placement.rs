@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_world::internal::{Generator, MAX_JOBS, MAX_ROBOTS, largest_component, reachable};
+use lamma_world::{Generator, MAX_JOBS, MAX_ROBOTS, largest_component, reachable};
 
 use crate::error::{LayoutError, Result};
 use crate::exclusion::Exclusion;
@@ -45,7 +45,7 @@ pub(crate) struct Robot {
 }
 
 impl Placement {
-    pub fn draw(
+    pub(crate) fn draw(
         site: &Site,
         stations: &Stations,
         exclusion: &Exclusion,

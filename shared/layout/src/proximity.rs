@@ -45,7 +45,7 @@ impl Grid {
     }
 
     /// Visits the pairs from two ranges that share a cell, the lower index first. A pair may come several times.
-    pub fn for_each_pair(
+    pub(crate) fn for_each_pair(
         &self,
         lower: Range<usize>,
         higher: Range<usize>,

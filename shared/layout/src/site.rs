@@ -85,7 +85,7 @@ impl Service {
     pub const ALL: [Service; 3] = [Service::Pick, Service::Drop, Service::Charge];
 
     /// Its name in VDA 5050.
-    pub fn action_type(self) -> &'static str {
+    pub(crate) fn action_type(self) -> &'static str {
         match self {
             Service::Pick => "pick",
             Service::Drop => "drop",
@@ -150,34 +150,34 @@ pub(crate) struct Vehicle {
 
 impl Node {
     /// To any fleet.
-    pub fn offers(&self, service: Service) -> bool {
+    pub(crate) fn offers(&self, service: Service) -> bool {
         self.services.keys().any(|(offered, _)| *offered == service)
     }
 }
 
 impl Site {
-    pub fn fleet_count(&self) -> usize {
+    pub(crate) fn fleet_count(&self) -> usize {
         self.fleets.len().max(1)
     }
 
-    pub fn leave_out(&mut self, what: &'static str, id: impl Into<String>) {
+    pub(crate) fn leave_out(&mut self, what: &'static str, id: impl Into<String>) {
         self.left_out.entry(what).or_default().insert(id.into());
     }
 
     /// Leaves out something whose lack may disconnect the site.
-    pub fn leave_out_link(&mut self, what: &'static str, id: impl Into<String>) {
+    pub(crate) fn leave_out_link(&mut self, what: &'static str, id: impl Into<String>) {
         self.left_out_links.insert(what);
         self.leave_out(what, id);
     }
 
     /// Adds a node, with its position rounded to the millimetres that are written.
-    pub fn add_node(&mut self, node: Node) -> usize {
+    pub(crate) fn add_node(&mut self, node: Node) -> usize {
         self.nodes.push(Node { position: node.position.map(millimetres), ..node });
         self.nodes.len() - 1
     }
 
     /// The lane through these points. Its shape includes the straight line, since a vehicle may drive either.
-    pub fn lane(&self, from: usize, to: usize, through: &[Point]) -> Lane {
+    pub(crate) fn lane(&self, from: usize, to: usize, through: &[Point]) -> Lane {
         let (start, end) = (&self.nodes[from], &self.nodes[to]);
         let line = [&[start.position], through, &[end.position]].concat();
         let mut pieces = Vec::from_iter(line.windows(2).map(|pair| (pair[0], pair[1])));
@@ -194,7 +194,7 @@ impl Site {
     }
 
     /// Leaves one lane from one node to another, since a step names only its ends.
-    pub fn merge_parallel_lanes(&mut self) {
+    pub(crate) fn merge_parallel_lanes(&mut self) {
         let mut lanes = std::mem::take(&mut self.lanes);
         lanes.retain(|lane| lane.from != lane.to);
         lanes
@@ -216,7 +216,7 @@ impl Site {
     }
 
     /// Removes the other nodes, with their lanes and vehicles.
-    pub fn keep_nodes(&mut self, is_kept: &[bool]) {
+    pub(crate) fn keep_nodes(&mut self, is_kept: &[bool]) {
         let mut index = Vec::new();
         for (node, &is_kept) in std::mem::take(&mut self.nodes).into_iter().zip(is_kept) {
             index.push(is_kept.then_some(self.nodes.len()));
@@ -233,22 +233,22 @@ impl Site {
     }
 
     /// The nodes with a service.
-    pub fn offering(&self, service: Service) -> Vec<usize> {
+    pub(crate) fn offering(&self, service: Service) -> Vec<usize> {
         (0..self.nodes.len()).filter(|&node| self.nodes[node].offers(service)).collect()
     }
 
-    pub fn offering_to(&self, fleet: usize, service: Service) -> Vec<usize> {
+    pub(crate) fn offering_to(&self, fleet: usize, service: Service) -> Vec<usize> {
         (0..self.nodes.len())
             .filter(|&node| self.nodes[node].services.contains_key(&(service, fleet)))
             .collect()
     }
 
-    pub fn lanes_of(&self, fleet: usize) -> impl Iterator<Item = (&Lane, &Terms)> {
+    pub(crate) fn lanes_of(&self, fleet: usize) -> impl Iterator<Item = (&Lane, &Terms)> {
         self.lanes.iter().filter_map(move |lane| Some((lane, lane.terms.get(&fleet)?)))
     }
 
     /// For each node: whether a lane of the fleet ends there.
-    pub fn nodes_of(&self, fleet: usize) -> Vec<bool> {
+    pub(crate) fn nodes_of(&self, fleet: usize) -> Vec<bool> {
         let mut has_lane = vec![false; self.nodes.len()];
         for (lane, _) in self.lanes_of(fleet) {
             has_lane[lane.from] = true;
@@ -257,26 +257,26 @@ impl Site {
         has_lane
     }
 
-    pub fn has_chargers(&self) -> bool {
+    pub(crate) fn has_chargers(&self) -> bool {
         self.nodes.iter().any(|node| node.offers(Service::Charge))
     }
 
-    pub fn has_lanes_for(&self, fleet: usize, load: Load) -> bool {
+    pub(crate) fn has_lanes_for(&self, fleet: usize, load: Load) -> bool {
         self.lanes_of(fleet).any(|(_, terms)| terms.load == load)
     }
 
-    pub fn doors_on_lanes(&self) -> BTreeSet<usize> {
+    pub(crate) fn doors_on_lanes(&self) -> BTreeSet<usize> {
         self.lanes.iter().flat_map(|lane| &lane.doors).copied().collect()
     }
 
     /// The lift and the level, if a lane leads into a cabin or out of it.
-    pub fn landing(&self, lane: &Lane) -> Option<(usize, usize)> {
+    pub(crate) fn landing(&self, lane: &Lane) -> Option<(usize, usize)> {
         let ends = [lane.from, lane.to].map(|node| &self.nodes[node]);
         ends.iter().find_map(|node| Some((node.cabin?, node.level))).filter(|_| lane.lift.is_none())
     }
 
     /// For each lift that has rides: their ends.
-    pub fn lobbies(&self) -> BTreeMap<usize, BTreeSet<usize>> {
+    pub(crate) fn lobbies(&self) -> BTreeMap<usize, BTreeSet<usize>> {
         let mut lobbies: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
         for lane in &self.lanes {
             if let Some(lift) = lane.lift {
@@ -286,7 +286,7 @@ impl Site {
         lobbies
     }
 
-    pub fn travel_time(&self, lane: &Lane, terms: &Terms) -> f64 {
+    pub(crate) fn travel_time(&self, lane: &Lane, terms: &Terms) -> f64 {
         let speed = self.vehicle_speed.unwrap_or(DEFAULT_SPEED).min(terms.max_speed.unwrap_or(f64::INFINITY));
         let riding = lane.lift.map(|_| match self.is_controlled {
             true => CHANGE_OF_MAP,
@@ -296,7 +296,7 @@ impl Site {
     }
 
     /// From one level to another.
-    pub fn lift_time(&self, from: usize, to: usize) -> f64 {
+    pub(crate) fn lift_time(&self, from: usize, to: usize) -> f64 {
         LIFT_DOORS + (self.levels[from].elevation - self.levels[to].elevation).abs() / LIFT_SPEED
     }
 }

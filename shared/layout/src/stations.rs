@@ -20,7 +20,7 @@ impl Stations {
     }
 
     /// Whether the domain asks for a station.
-    pub fn restricts(&self, service: Service) -> bool {
+    pub(crate) fn restricts(&self, service: Service) -> bool {
         match service {
             Service::Pick => self.picks.is_some(),
             Service::Drop => self.drops.is_some(),
@@ -29,7 +29,7 @@ impl Stations {
     }
 
     /// Where the example's totes for a fleet start, and where they go.
-    pub fn or_landmarks(&self, site: &Site, fleet: usize) -> [Vec<usize>; 2] {
+    pub(crate) fn or_landmarks(&self, site: &Site, fleet: usize) -> [Vec<usize>; 2] {
         [Service::Pick, Service::Drop].map(|service| match self.restricts(service) {
             true => site.offering_to(fleet, service),
             false => landmarks(site, fleet),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_world::internal::printable;
+use lamma_world::printable;
 
 use crate::site::{DEFAULT_SPEED, Load, Service, Site};
 use crate::text::list;

@@ -243,7 +243,7 @@ pub struct Axiom {
 }
 
 /// A domain.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Domain {
     /// Its name.
     pub name: Name,

@@ -138,11 +138,6 @@ impl Report {
         self.diagnostics.iter().filter(|d| d.severity == Severity::Error)
     }
 
-    /// The findings the text can be used in spite of.
-    pub fn warnings(&self) -> impl Iterator<Item = &Diagnostic> {
-        self.diagnostics.iter().filter(|d| d.severity == Severity::Warning)
-    }
-
     /// Whether the text is unusable.
     pub fn has_errors(&self) -> bool {
         self.errors > 0
@@ -154,7 +149,7 @@ impl Report {
     }
 
     /// Whether further findings are only counted, so that it is no use to word them.
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.diagnostics.len() >= Self::MAX_DIAGNOSTICS && self.has_errors()
     }
 

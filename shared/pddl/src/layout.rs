@@ -45,7 +45,7 @@ impl Doc {
         Flat(self).to_string()
     }
 
-    pub fn write_flat(&self, f: &mut Formatter<'_>) -> fmt::Result {
+    pub(crate) fn write_flat(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Doc::Text(text) => f.write_str(text),
             Doc::Field(keyword, value) => {
@@ -64,7 +64,7 @@ impl Doc {
     }
 
     /// Starts at column `column`; lines after the first are indented from there.
-    pub fn write_laid_out(&self, f: &mut Formatter<'_>, column: usize) -> fmt::Result {
+    pub(crate) fn write_laid_out(&self, f: &mut Formatter<'_>, column: usize) -> fmt::Result {
         if self.fits(WIDTH.saturating_sub(column)).is_some() {
             return self.write_flat(f);
         }

@@ -30,37 +30,30 @@ pub mod parse;
 mod print;
 mod render;
 mod rewrite;
+mod serde_text;
 mod sexpr;
 pub mod source;
 pub mod suggest;
 pub mod timing;
 mod walk;
 
-/// For the other crates of the workspace; no part of the API.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::constraints::{
-        ActionPreference, Clock, Compiled, ConstrainedDomain, ConstrainedProblem, Constraint, Formula, Hints,
-        Phase, Preference, Task, TaskConstraints, Tracked, compile, preserves, released,
-    };
-    pub use crate::encoding::decode;
-    pub use crate::formula::{
-        Objects, State, all, any, ground, normalised, not, reads, substitute, terms, with_object,
-    };
-    pub use crate::hidden::{Assumption, Hidden, HiddenPredicate, Prior, marked, marker};
-    pub use crate::parse::{
-        parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect,
-        without_constraints,
-    };
-}
-
 pub use check::{check_domain, check_problem, check_timed_problem};
 pub use codes::explain;
+pub use constraints::{
+    ActionPreference, Clock, Compiled, ConstrainedDomain, ConstrainedProblem, Constraint, Formula, Hints,
+    Phase, Preference, Task, TaskConstraints, Tracked, compile, preserves, stored,
+};
 pub use diagnostic::{Diagnostic, Parsed, Report, Severity};
 pub use durative::{DurativeAction, TimedDomain};
+pub use encoding::decode;
+pub use formula::{Objects, State, all, any, ground, normalised, not, reads, substitute, terms, with_object};
+pub use hidden::{Assumption, Hidden, HiddenPredicate, Prior, marked, marker};
 pub use name::{Name, Span};
 pub use parse::{
     parse_condition, parse_domain, parse_ground_atom, parse_problem, parse_timed_domain, parse_timed_problem,
+};
+pub use parse::{
+    parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect, without_constraints,
 };
 pub use source::Source;
 pub use timing::{TimedLiteral, TimedProblem, Timing};

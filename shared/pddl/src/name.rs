@@ -52,6 +52,12 @@ fn prefix(text: &str) -> u64 {
     u64::from_be_bytes(bytes)
 }
 
+impl Default for Name {
+    fn default() -> Self {
+        Name::new("")
+    }
+}
+
 impl Name {
     /// A name that stands nowhere in a text.
     pub fn new(text: impl AsRef<str>) -> Self {

@@ -20,16 +20,8 @@ const LABELS_SHOWN: usize = 4;
 impl Report {
     /// The report as plain text, without colour or line drawing.
     pub fn render(&self) -> String {
-        self.render_with(GraphicalTheme::none())
-    }
-
-    /// The report for a terminal: colour and line drawing.
-    pub fn render_coloured(&self) -> String {
-        self.render_with(GraphicalTheme::unicode())
-    }
-
-    fn render_with(&self, theme: GraphicalTheme) -> String {
-        let handler = GraphicalReportHandler::new_themed(theme).with_links(false).with_width(100);
+        let handler =
+            GraphicalReportHandler::new_themed(GraphicalTheme::none()).with_links(false).with_width(100);
         let source = printable_source(self.source());
         let mut text = String::new();
         for diagnostic in self.diagnostics() {

@@ -39,14 +39,14 @@ impl<'s> Sexpr<'s> {
         }
     }
 
-    pub fn as_word(&self) -> Option<Word<'s>> {
+    pub(crate) fn as_word(&self) -> Option<Word<'s>> {
         match self {
             Sexpr::Word(word) => Some(*word),
             Sexpr::List(_) => None,
         }
     }
 
-    pub fn as_list(&self) -> Option<&List<'s>> {
+    pub(crate) fn as_list(&self) -> Option<&List<'s>> {
         match self {
             Sexpr::Word(_) => None,
             Sexpr::List(list) => Some(list),
@@ -60,16 +60,16 @@ impl Word<'_> {
         self.text.eq_ignore_ascii_case(keyword)
     }
 
-    pub fn is_variable(&self) -> bool {
+    pub(crate) fn is_variable(&self) -> bool {
         self.text.starts_with('?')
     }
 
-    pub fn is_keyword(&self) -> bool {
+    pub(crate) fn is_keyword(&self) -> bool {
         self.text.starts_with(':')
     }
 
     /// Whether it has the form of a number, finite or not.
-    pub fn is_number(&self) -> bool {
+    pub(crate) fn is_number(&self) -> bool {
         let unsigned = self.text.strip_prefix(['-', '+']).unwrap_or(self.text);
         unsigned.starts_with(|c: char| c.is_ascii_digit() || c == '.')
             && unsigned.bytes().all(|b| b.is_ascii_digit() || matches!(b, b'.' | b'e' | b'E' | b'-' | b'+'))
@@ -79,17 +79,17 @@ impl Word<'_> {
 
 impl<'s> List<'s> {
     /// The first item, if it is a word.
-    pub fn head(&self) -> Option<Word<'s>> {
+    pub(crate) fn head(&self) -> Option<Word<'s>> {
         self.items.first().and_then(Sexpr::as_word)
     }
 
     /// Whether the first item is this word.
-    pub fn head_is(&self, keyword: &str) -> bool {
+    pub(crate) fn head_is(&self, keyword: &str) -> bool {
         self.head().is_some_and(|head| head.is(keyword))
     }
 
     /// The items after the first.
-    pub fn rest(&self) -> &[Sexpr<'s>] {
+    pub(crate) fn rest(&self) -> &[Sexpr<'s>] {
         self.items.get(1..).unwrap_or_default()
     }
 

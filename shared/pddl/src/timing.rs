@@ -16,7 +16,6 @@ pub struct TimedLiteral {
 
 /// A problem with its timed initial literals.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct TimedProblem {
     /// Everything but the timed literals.
     pub problem: Problem,
@@ -26,7 +25,6 @@ pub struct TimedProblem {
 
 /// What a flat domain and problem leave out.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Timing {
     /// The durative actions. Each stands for the flat action of the same name.
     pub durative: Vec<DurativeAction>,

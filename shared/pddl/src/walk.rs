@@ -28,7 +28,6 @@ impl Condition {
     }
 
     /// Whether its meaning depends on which objects exist.
-    #[doc(hidden)]
     pub fn has_quantifier(&self) -> bool {
         match self {
             Condition::Exists(..) | Condition::Forall(..) => true,

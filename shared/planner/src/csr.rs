@@ -20,12 +20,12 @@ impl<T> Csr<T> {
     }
 
     /// Ends the row that is being built and starts the next.
-    pub fn end_row(&mut self) {
+    pub(crate) fn end_row(&mut self) {
         self.offsets.push(self.items.len() as u32);
     }
 
     /// Appends a whole row.
-    pub fn push_row(&mut self, row: impl IntoIterator<Item = T>) {
+    pub(crate) fn push_row(&mut self, row: impl IntoIterator<Item = T>) {
         self.items.extend(row);
         self.end_row();
     }
@@ -60,7 +60,7 @@ impl<T> Csr<T> {
 
 impl<T: Copy + Default> Csr<T> {
     /// Sorts `pairs` of (row, item) into `rows` rows; within a row the order of `pairs` is kept.
-    pub fn from_pairs(rows: usize, pairs: impl Iterator<Item = (u32, T)> + Clone) -> Self {
+    pub(crate) fn from_pairs(rows: usize, pairs: impl Iterator<Item = (u32, T)> + Clone) -> Self {
         let mut offsets = vec![0u32; rows + 1];
         for (row, _) in pairs.clone() {
             offsets[row as usize + 1] += 1;

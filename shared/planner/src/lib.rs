@@ -1,7 +1,7 @@
 //! Grounding, heuristics, search, validation and partial-order plans for PDDL tasks.
 //!
 //! For users: [`plan()`] solves classical and numeric tasks within [`Limits`], and [`timed::TemporalPlanner`] temporal
-//! ones. [`validate()`] and [`validate_timed`] check plans, and an [`Interpreter`] applies actions to states. The rest
+//! ones. [`validate()`] and [`TimedInterpreter::validate`] check plans, and an [`Interpreter`] applies actions to states. The rest
 //! serves lamma's other crates.
 //!
 //! ```
@@ -43,34 +43,28 @@ pub mod travel;
 pub mod validate;
 mod validator;
 
-/// For the other crates of the workspace; no part of the API.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::clock::VirtualClock;
-    pub use crate::explain::{Explainer, explain_failure};
-    pub use crate::interpreter::condition::compares;
-    pub use crate::interpreter::monitor::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
-    pub use crate::interpreter::undo::UndoLog;
-    pub use crate::timed::Improving;
-    pub use crate::timed::footprint::clash;
-    pub use crate::timed::halves::cut;
-    pub use crate::timed::running::{AfterRunning, Running};
-    pub use crate::timed::spacing::spaced_out;
-    pub use crate::validate::plan_text::WrittenPlan;
-    pub use crate::validator::{Invalid, Judgement, PlanSteps, Valid, Validator};
-}
-
-pub use explain::explain_unreachable;
+pub use clock::VirtualClock;
+pub use explain::{Explainer, explain_failure};
 pub use ground::{GroundError, GroundLimits, ground};
+pub use interpreter::condition::compares;
+pub use interpreter::monitor::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+pub use interpreter::undo::UndoLog;
 pub use interpreter::{GroundAction, GroundCondition, GroundEffect, Interpreter, WorldState};
-pub use makespan::{Makespan, MakespanLimits, Milestone, Need, Schedule, Scheduler, all_before};
+pub use makespan::{Makespan, MakespanLimits, Milestone, Need, Schedule, Scheduler};
 pub use plan::{GroundAct, Literal, Plan, TimedStep};
 pub use sas::write_sas;
 pub use search::{
     Anytime, Countdown, Engine, GaveUp, Limits, Outcome, SearchOptions, Unsolvable, hmax_unit,
-    never_together, plan, plan_with, relaxed_plan_cost, solve, solve_anytime,
+    never_together, plan, plan_with, solve, solve_anytime,
 };
 pub use task::{FactId, OperatorId, State, Task};
-pub use timed::{Overlap, TimedVerdict, plan_overlapping, schedule, validate_timed};
+pub use timed::Improving;
+pub use timed::footprint::clash;
+pub use timed::halves::cut;
+pub use timed::running::{AfterRunning, Running};
+pub use timed::spacing::spaced_out;
+pub use timed::{TimedVerdict, schedule};
 pub use travel::Travel;
+pub use validate::plan_text::WrittenPlan;
 pub use validate::{Verdict, read_plan, read_timed_plan, validate, write_plan, write_timed_plan};
+pub use validator::{Invalid, Judgement, PlanSteps, Valid, Validator};

@@ -26,7 +26,7 @@ pub(crate) enum Relation {
 }
 
 impl Relation {
-    pub fn holds(self, left: f64, right: f64) -> bool {
+    pub(crate) fn holds(self, left: f64, right: f64) -> bool {
         let is = |comparison: ast::Comparison| comparison.holds(left, right);
         match self {
             Relation::AtLeast => is(ast::Comparison::GreaterEqual),
@@ -48,7 +48,7 @@ pub(crate) enum Expression {
 
 impl Expression {
     /// An operation, worked out where its operands are constants.
-    pub fn operation(op: ArithmeticOp, parts: Vec<Expression>) -> Expression {
+    pub(crate) fn operation(op: ArithmeticOp, parts: Vec<Expression>) -> Expression {
         let whole = Expression::Operation(op, parts.into_boxed_slice());
         if let Expression::Operation(_, parts) = &whole
             && parts.iter().all(|part| part.constant().is_some())
@@ -59,7 +59,7 @@ impl Expression {
     }
 
     /// The value, if it does not depend on the state.
-    pub fn constant(&self) -> Option<f64> {
+    pub(crate) fn constant(&self) -> Option<f64> {
         match self {
             Expression::Constant(value) => Some(*value),
             _ => None,
@@ -84,7 +84,7 @@ impl Expression {
     }
 
     /// Calls `visit` with every variable in it.
-    pub fn for_each_variable(&self, visit: &mut impl FnMut(u32)) {
+    pub(crate) fn for_each_variable(&self, visit: &mut impl FnMut(u32)) {
         match self {
             Expression::Constant(_) => {}
             Expression::Variable(variable) => visit(*variable),
@@ -93,7 +93,7 @@ impl Expression {
     }
 
     /// The same with other numbers for the variables.
-    pub fn renumbered(&self, number: &impl Fn(u32) -> u32) -> Expression {
+    pub(crate) fn renumbered(&self, number: &impl Fn(u32) -> u32) -> Expression {
         match self {
             Expression::Constant(value) => Expression::Constant(*value),
             Expression::Variable(variable) => Expression::Variable(number(*variable)),
@@ -104,7 +104,7 @@ impl Expression {
     }
 
     /// Whether a part of it is a division, which may have no result.
-    pub fn divides(&self) -> bool {
+    pub(crate) fn divides(&self) -> bool {
         match self {
             Expression::Constant(_) | Expression::Variable(_) => false,
             Expression::Operation(op, parts) => {
@@ -166,17 +166,17 @@ pub(crate) struct Comparison {
 }
 
 impl Comparison {
-    pub fn holds(&self, numbers: &[u64]) -> bool {
+    pub(crate) fn holds(&self, numbers: &[u64]) -> bool {
         self.relation.holds(self.left.value(numbers), self.right.value(numbers))
     }
 
     /// How far `left - right` is below zero; NaN where a side has no value.
-    pub fn gap(&self, numbers: &[u64]) -> f64 {
+    pub(crate) fn gap(&self, numbers: &[u64]) -> f64 {
         self.right.value(numbers) - self.left.value(numbers)
     }
 
     /// What `left - right` grows by with each variable, if it is linear.
-    pub fn coefficients(&self) -> Option<BTreeMap<u32, f64>> {
+    pub(crate) fn coefficients(&self) -> Option<BTreeMap<u32, f64>> {
         let mut coefficients = BTreeMap::new();
         let linear = self.left.add_linear(1.0, &mut coefficients)
             && self.right.add_linear(-1.0, &mut coefficients)
@@ -185,16 +185,16 @@ impl Comparison {
     }
 
     /// Whether there is a side on which to be: more is better.
-    pub fn is_directed(&self) -> bool {
+    pub(crate) fn is_directed(&self) -> bool {
         self.relation != Relation::Differs
     }
 
-    pub fn for_each_variable(&self, visit: &mut impl FnMut(u32)) {
+    pub(crate) fn for_each_variable(&self, visit: &mut impl FnMut(u32)) {
         self.left.for_each_variable(visit);
         self.right.for_each_variable(visit);
     }
 
-    pub fn renumbered(&self, number: &impl Fn(u32) -> u32) -> Comparison {
+    pub(crate) fn renumbered(&self, number: &impl Fn(u32) -> u32) -> Comparison {
         let (left, right) = (self.left.renumbered(number), self.right.renumbered(number));
         Comparison { relation: self.relation, left, right }
     }
@@ -255,7 +255,7 @@ impl Numeric {
         &state[self.base..]
     }
 
-    pub fn effects_of(&self, operator: usize) -> &[NumericEffect] {
+    pub(crate) fn effects_of(&self, operator: usize) -> &[NumericEffect] {
         if self.initial.is_empty() { &[] } else { self.effects.row(operator) }
     }
 }

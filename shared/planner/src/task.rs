@@ -39,7 +39,7 @@ pub struct Variable {
 impl Variable {
     /// The fact that holds in `state`.
     #[inline]
-    pub fn fact(&self, state: &[u64]) -> FactId {
+    pub(crate) fn fact(&self, state: &[u64]) -> FactId {
         FactId(self.first.0 + (state[self.word as usize] >> self.shift & self.mask) as u32)
     }
 }
@@ -174,7 +174,7 @@ pub struct Task {
 
 impl Task {
     /// The number of words of a packed state.
-    pub fn state_words(&self) -> usize {
+    pub(crate) fn state_words(&self) -> usize {
         self.words
     }
 
@@ -422,7 +422,7 @@ impl Task {
     }
 
     /// A fact as text.
-    pub fn fact_text(&self, fact: FactId) -> String {
+    pub(crate) fn fact_text(&self, fact: FactId) -> String {
         if let Some(literal) = self.literal(fact) {
             let args: String = literal.atom.args.iter().map(|arg| format!(" {arg}")).collect();
             let text = format!("({}{args})", literal.atom.predicate);

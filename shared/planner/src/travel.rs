@@ -34,7 +34,7 @@ pub struct Travel {
 impl Travel {
     /// How long the act takes in this state; `None` if it is not one of going. Going to what is at hand takes one
     /// step, as every action does.
-    pub fn duration(&self, facts: &BTreeSet<GroundAtom>, act: &GroundAct) -> Option<f64> {
+    pub(crate) fn duration(&self, facts: &BTreeSet<GroundAtom>, act: &GroundAct) -> Option<f64> {
         let [agent, to] = act.args.as_slice() else { return None };
         if act.action != self.action {
             return None;

@@ -143,7 +143,7 @@ fn execute(
 
 impl Interpreter {
     /// The value of a metric in a state that was reached in `total_time`.
-    pub fn metric_value(
+    pub(crate) fn metric_value(
         &self,
         state: &WorldState,
         metric: &NumericExpr,

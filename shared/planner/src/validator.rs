@@ -7,8 +7,7 @@ use std::fmt;
 
 use lamma_pddl::ast::{Domain, GroundAtom, Problem};
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::TaskConstraints;
-use lamma_pddl::{Name, Timing};
+use lamma_pddl::{Name, TaskConstraints, Timing};
 
 use crate::interpreter::monitor::{Breach, Monitors, PROBLEM, Snapshot};
 use crate::interpreter::{InterpretError, WorldState};
@@ -29,7 +28,6 @@ pub enum PlanSteps<'a> {
 
 /// What a valid plan is worth.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Valid {
     /// The metric's value, or without a metric the number of actions.
     pub cost: f64,
@@ -43,7 +41,6 @@ pub struct Valid {
 
 /// Why a plan is not valid.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum Invalid {
     /// A step of a sequence in a classical task is not possible, or the goal is not reached.
     Sequence(Verdict),

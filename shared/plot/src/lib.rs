@@ -10,15 +10,9 @@
 
 mod figure;
 
+pub use figure::{Content, Estimate, Figure, Panel, Span, escaped};
+
 use std::fmt::Write;
-
-use figure::escaped;
-
-/// For lamma's other crates. This is no interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::figure::{Content, Estimate, Figure, Panel, Span, escaped};
-}
 
 const WIDTH: f64 = 320.0;
 const HEIGHT: f64 = 260.0;
@@ -57,7 +51,6 @@ pub fn linear(charts: &[Chart<'_>]) -> String {
 
 /// How figures are laid along the axes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Axes {
     /// Both from zero.
     Linear,

@@ -2,35 +2,28 @@
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::cause::FAILED;
 use crate::status::Session;
 
 /// How the vehicles' driver begins the reason of a failure that it has waited out already. Plans avoid that step at once.
-#[doc(hidden)]
 pub const OBSTRUCTED: &str = "it cannot go on";
 
 /// Whether the reason of a refusal is such a failure.
-#[doc(hidden)]
 pub fn is_obstructed(reason: &str) -> bool {
     begins_with(reason, OBSTRUCTED)
 }
 
 /// How it begins the reason of a step that it has withheld, since the vehicle has to recharge first.
-#[doc(hidden)]
 pub const LOW_BATTERY: &str = "it has to recharge first";
 
 /// How it begins the reason of a recharge that it has withheld, since the vehicle is to take no more charge.
-#[doc(hidden)]
 pub const FULL_BATTERY: &str = "it takes no more charge";
 
 /// Whether the reason of a refusal is a failure that the driver has begun with these words.
-#[doc(hidden)]
 pub fn begins_with(reason: &str, words: &str) -> bool {
     reason.split(": ").nth(1) == Some(words)
 }
 
 /// Why a step has failed that its executor has reported as done.
-#[doc(hidden)]
 pub const FUTILE: &str = "it was reported as done, but the accompanying observations show no effect";
 
 /// The robot's whole view of its executor; like every message, an idempotent snapshot.

@@ -169,13 +169,9 @@ impl<'a> Frame<'a> {
         StepIndex(u32::try_from(self.words[start + agent.index()]).unwrap_or(u32::MAX))
     }
 
-    /// Whether fact `i` of the vocabulary holds.
-    pub fn holds(&self, i: u32) -> bool {
-        i < self.facts && self.bits()[(i / 64) as usize] >> (i % 64) & 1 == 1
-    }
-
     /// The facts that hold, by index, in order.
-    pub fn true_facts(&self) -> impl Iterator<Item = u32> + '_ {
+    #[cfg(test)]
+    pub(crate) fn true_facts(&self) -> impl Iterator<Item = u32> + '_ {
         self.bits().iter().enumerate().flat_map(|(w, word)| {
             let mut rest = *word;
             std::iter::from_fn(move || {
@@ -210,7 +206,6 @@ impl<'a> Frame<'a> {
     }
 
     /// The words with one bit for each fact, lowest bit first.
-    #[doc(hidden)]
     pub fn bits(&self) -> &'a [u64] {
         let start = FIXED + 2 * self.agents;
         &self.words[start..start + bit_words(self.facts)]
@@ -243,7 +238,6 @@ mod tests {
         assert_eq!((frame.requested(), frame.applied(), frame.makespan()), (5, 4, 2));
         assert_eq!(frame.true_facts().collect::<Vec<_>>(), [0, 2, 69]);
         assert_eq!(frame.closed(AgentId(1)), StepIndex(9));
-        assert!(frame.holds(69) && !frame.holds(1) && !frame.holds(70));
         assert!(frame.open(Gate { agent: AgentId(0), done: StepIndex(2) }));
         assert!(!frame.open(Gate { agent: AgentId(1), done: StepIndex(1) }));
     }

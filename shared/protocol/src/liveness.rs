@@ -8,7 +8,6 @@ use crate::id::AgentId;
 
 /// Which robots' processes do not run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Liveness {
     /// The process has ended.
     pub dead: BTreeSet<AgentId>,

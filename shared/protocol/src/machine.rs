@@ -9,11 +9,11 @@ use crate::id::{AgentId, JobId, Tick};
 use crate::message::{Envelope, Gate, Message};
 use crate::record::Entry;
 use crate::topic::Topic;
-use crate::typed;
 use crate::view::Interest;
 
 /// What a driver feeds to a machine.
 #[derive(Debug)]
+#[expect(clippy::large_enum_variant, reason = "most values are messages, which a box would only slow down")]
 pub enum Input<'a, Done> {
     /// The newest that was said on a topic. Repeats and stale ones may come; the machine sorts them out.
     Message(Topic, Envelope),
@@ -29,6 +29,7 @@ pub enum Input<'a, Done> {
 
 /// What a machine asks of its driver.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "most values are messages, which a box would only slow down")]
 pub enum Output<Job> {
     /// Say this; it replaces what was said on the topic before. The driver adds the revision.
     Publish(Topic, Message),
@@ -47,6 +48,13 @@ pub enum Output<Job> {
     Record(Box<Entry>),
     /// The machine has nothing left to do; its process may end.
     Finish,
+}
+
+impl Message {
+    /// The output that publishes it.
+    pub fn publish<Job>(self) -> Output<Job> {
+        Output::Publish(self.topic(), self)
+    }
 }
 
 /// Which frames a machine waits for.
@@ -84,22 +92,7 @@ pub trait Machine {
     }
 
     /// What a robot needs of the frames. `None`, for its whole life, if it needs whole frames.
-    #[doc(hidden)]
     fn interest(&self) -> Option<Interest> {
         None
-    }
-
-    /// [`Machine::handle`] with typed messages. Drivers call this one.
-    #[doc(hidden)]
-    fn handle_typed(&mut self, now: Tick, input: typed::Input<'_, Self::Done>) {
-        if let Some(input) = input.into_released() {
-            self.handle(now, input);
-        }
-    }
-
-    /// [`Machine::poll_output`] with typed messages. Drivers call this one.
-    #[doc(hidden)]
-    fn poll_typed(&mut self) -> Option<typed::Output<Self::Job>> {
-        self.poll_output().map(typed::Output::from)
     }
 }

@@ -43,7 +43,7 @@ pub enum Holdup {
 /// The real times of a step that has had its last effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EndedStep {
-    /// See [`RunningStep::id`](crate::internal::RunningStep::id).
+    /// See [`RunningStep::id`](crate::message::RunningStep::id).
     pub id: (AgentId, Epoch, StepIndex),
     /// When it began.
     pub start: Time,

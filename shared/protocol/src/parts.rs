@@ -19,7 +19,7 @@ use crate::codec::{CodecError, append_words, first_items, from_words};
 use crate::frame::Frame;
 use crate::id::AgentId;
 use crate::look_ahead::Readiness;
-use crate::payload::ObjectEdit;
+use crate::message::ObjectEdit;
 use crate::status::{Attempt, Session, Status};
 
 /// The owner of all that has no part of its own.
@@ -150,15 +150,13 @@ impl Status {
     }
 
     /// Like [`Status::append_to`], without a copy.
-    #[doc(hidden)]
-    pub fn move_to(mut self, frame: &mut Vec<u64>) {
+    pub(crate) fn move_to(mut self, frame: &mut Vec<u64>) {
         let attempts = std::mem::take(&mut self.attempts);
         let (facts, edits) = (std::mem::take(&mut self.new_facts), std::mem::take(&mut self.object_edits));
         self.move_with(attempts.iter(), &facts, &edits, frame);
     }
 
     /// Like [`Status::move_to`], for a status whose long lists are left empty and given beside it.
-    #[doc(hidden)]
     pub fn move_with<'a>(
         mut self,
         attempts: impl Iterator<Item = &'a Attempt>,
@@ -200,7 +198,6 @@ impl<'a> Frame<'a> {
     }
 
     /// Like [`Frame::status`], but a status that cannot be decoded is an error.
-    #[doc(hidden)]
     pub fn checked_status(&self) -> Result<Status, CodecError> {
         let mut status = self.status_after(None, Vec::new())?;
         status.new_facts = self.last_facts(usize::MAX).ok_or_else(undecodable)?;
@@ -210,7 +207,6 @@ impl<'a> Frame<'a> {
 
     /// Like [`Frame::checked_status`], without the new facts and the edits of objects. `attempts` are all those of the
     /// `earlier` frame. Those that have not changed are taken over, and not decoded again.
-    #[doc(hidden)]
     pub fn status_after(
         &self,
         earlier: Option<Frame<'_>>,
@@ -224,13 +220,11 @@ impl<'a> Frame<'a> {
     }
 
     /// The last `most` of [`Status::new_facts`]; `None` if they cannot be decoded.
-    #[doc(hidden)]
     pub fn last_facts(&self, most: usize) -> Option<Vec<String>> {
         Parts::of(self).unwrap_or_default().last_items(NEW_FACTS, most)
     }
 
     /// The last `most` of [`Status::object_edits`]; `None` if they cannot be decoded.
-    #[doc(hidden)]
     pub fn last_object_edits(&self, most: usize) -> Option<Vec<ObjectEdit>> {
         Parts::of(self).unwrap_or_default().last_items(OBJECT_EDITS, most)
     }
@@ -241,7 +235,6 @@ impl<'a> Frame<'a> {
     }
 
     /// A status with nothing but one robot's attempts, observations, readiness and hold.
-    #[doc(hidden)]
     pub fn status_of(&self, agent: AgentId) -> Status {
         let mut status = Status::default();
         let read = self.parts_of(agent).into_iter().try_for_each(|words| status.add_part(agent, words));

@@ -55,7 +55,6 @@ impl<T: Clone> SaidToEach<T> {
     }
 
     /// Makes room for a team that has grown.
-    #[doc(hidden)]
     pub fn grow(&mut self, agents: usize) {
         self.0.resize(agents.max(self.0.len()), None);
     }
@@ -80,13 +79,7 @@ impl<T: Clone> SaidToEach<T> {
     }
 
     /// What is to be said again now; the next time is set.
-    pub fn due(&mut self, now: Tick) -> impl Iterator<Item = (AgentId, T)> {
-        self.due_by_ref(now).map(|(agent, said)| (agent, said.clone()))
-    }
-
-    /// The same without copies.
-    #[doc(hidden)]
-    pub fn due_by_ref(&mut self, now: Tick) -> impl Iterator<Item = (AgentId, &T)> {
+    pub fn due(&mut self, now: Tick) -> impl Iterator<Item = (AgentId, &T)> {
         (0..).map(AgentId).zip(&mut self.0).filter_map(move |(agent, said)| {
             let (said, repeat) = said.as_mut()?;
             repeat.take(now).then_some((agent, &*said))
@@ -118,7 +111,7 @@ mod tests {
         said.news(AgentId(1), "stop", Tick(0));
         said.news(AgentId(9), "nobody", Tick(0));
         assert_eq!(said.due(Tick(1)).count(), 0, "it is too early");
-        assert_eq!(said.due(Tick(FIRST_US)).collect::<Vec<_>>(), [(AgentId(1), "stop")]);
+        assert_eq!(said.due(Tick(FIRST_US)).collect::<Vec<_>>(), [(AgentId(1), &"stop")]);
         assert_eq!(said.last(AgentId(1)), Some(&"stop"));
         said.forget();
         assert_eq!(said.due(Tick(9 * LAST_US)).count(), 0);

@@ -9,10 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AgentId, StepIndex};
-use crate::message::Gate;
+use crate::message::{Gate, Step};
 use crate::timing::{Slot, Time};
 use crate::waits::{Awaited, Waits};
-use crate::wire::Step;
 
 /// A step by its robot and its index in that robot's plan.
 pub type StepId = (AgentId, StepIndex);

@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::act::Act;
 use crate::id::{AgentId, Epoch, StepIndex};
-use crate::message::Act;
+use crate::message::steps::Refusal;
 use crate::outage::Outages;
 use crate::timing::Time;
-use crate::wire::Refusal;
 
 /// A step of an earlier epoch that the steps of this epoch may have to wait for.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -64,7 +64,7 @@ impl Setback {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Continuity {
     /// The steps that were running when this epoch opened, or had only just ended. They are listed until the epoch's
-    /// plan starts. [`Awaited::Earlier`](crate::internal::Awaited::Earlier) refers to their positions.
+    /// plan starts. [`Awaited::Earlier`](crate::message::Awaited::Earlier) refers to their positions.
     pub running: Vec<RunningStep>,
     /// Whether any step ends after the present time.
     pub is_busy: bool,

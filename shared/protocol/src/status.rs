@@ -7,10 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use crate::act::Act;
 use crate::hold::Hold;
 use crate::id::{AgentId, Epoch, StepIndex};
 use crate::look_ahead::{Readiness, Stage};
-use crate::message::{Act, Refusal};
+use crate::message::steps::Refusal;
 use crate::monitor::MonitorRecord;
 use crate::pace::Pace;
 use crate::running::Continuity;
@@ -18,7 +19,6 @@ use crate::timing::Time;
 
 /// Time, numbers and open attempts, as of one frame.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Status {
     /// The logical time from which a new plan starts.
     pub time: f64,
@@ -37,9 +37,9 @@ pub struct Status {
     pub failed: Vec<(Attempt, String)>,
     /// A new epoch is granted, and opens when no attempt is running.
     pub draining: bool,
-    /// The number of the last [`Intervention`](crate::control::Intervention) that was handled.
+    /// The number of the last [`OperatorInput`](crate::message::OperatorInput) that was handled.
     pub handled: u64,
-    /// Recent interventions that were refused, with the reason.
+    /// Recent inputs that were refused, with the reason.
     pub rejected: Vec<(u64, String)>,
     /// For each robot with an executor, its session and the number of its last observation that was handled.
     pub observed: Vec<(AgentId, Session, u64)>,
@@ -49,61 +49,43 @@ pub struct Status {
     /// The steps that were refused for good in the last closed epoch. Their robots' reports may come too late.
     pub refused: Vec<(AgentId, Refusal)>,
     /// The generation of the fact table that the frame's bits refer to.
-    #[doc(hidden)]
     pub generation: u64,
     /// How often the fact table has been numbered afresh.
-    #[doc(hidden)]
     pub numbering: u64,
     /// The last facts of the fact table, if they are few and the table has not been published since they were added.
-    #[doc(hidden)]
     pub new_facts: Vec<String>,
     /// In a large world: the last changes of the objects, so that a reader need not wait for the whole table.
-    #[doc(hidden)]
-    pub object_edits: Vec<crate::internal::ObjectEdit>,
+    pub object_edits: Vec<crate::message::operator::ObjectEdit>,
 
     /// If logical time follows the wall clock: the microseconds of one unit.
-    #[doc(hidden)]
     pub time_unit_us: Option<u64>,
     /// If logical time follows the wall clock: the time of the next timed literal. Steps that are planned to end after
     /// it wait for their time.
-    #[doc(hidden)]
     pub next_literal: Option<f64>,
     /// The changes of simulated robots' paces in the whole run.
-    #[doc(hidden)]
     pub paces: Vec<Pace>,
     /// A simulated robot has turned out to be slow, and logical time stands until the coordinator has decided.
-    #[doc(hidden)]
     pub paused_at: Option<Time>,
     /// The robot of each step of the last closed epoch that was running or queued when this one opened.
-    #[doc(hidden)]
     pub carried_over: Vec<AgentId>,
     /// The problem's constraints and the standing rules, with their states.
-    #[doc(hidden)]
     pub monitors: Vec<MonitorRecord>,
     /// By id, the attempts that have not begun.
-    #[doc(hidden)]
     pub stages: BTreeMap<String, Stage>,
     /// What each robot's executor has said of itself, where that differs from `Readiness::default()`.
-    #[doc(hidden)]
     pub readiness: BTreeMap<AgentId, Readiness>,
     /// How often the team has learned something of hidden state.
-    #[doc(hidden)]
     pub discoveries: u64,
     /// The groups of hidden facts that have no candidate left.
-    #[doc(hidden)]
     pub not_found: Vec<String>,
     /// The robots whose running steps are to hold where they are.
-    #[doc(hidden)]
     pub held: BTreeSet<AgentId>,
     /// For each of the last disturbances, the newest last: the bits of the facts that it has changed. The list goes back no
     /// further than to one that has changed something else.
-    #[doc(hidden)]
     pub differences: Vec<Vec<u32>>,
     /// Present if simulated steps continue through arrivals and faults.
-    #[doc(hidden)]
     pub continuity: Option<Continuity>,
     /// The robots that a fault is killing. Logical time stands until an epoch opens in which all of them are lost.
-    #[doc(hidden)]
     pub dying: Vec<AgentId>,
 }
 
@@ -136,19 +118,16 @@ pub struct Attempt {
 
 impl Status {
     /// How far one of its attempts is.
-    #[doc(hidden)]
     pub fn stage(&self, attempt: &Attempt) -> Stage {
         self.stages.get(&attempt.id).copied().unwrap_or_default()
     }
 
     /// How many open steps the robot's executor takes.
-    #[doc(hidden)]
     pub fn ahead(&self, agent: AgentId) -> usize {
         self.readiness.get(&agent).map_or(1, |readiness| readiness.ahead)
     }
 
     /// Whether the robot's executor has been told to hold, and has not said that it cannot.
-    #[doc(hidden)]
     pub fn is_holding(&self, agent: AgentId) -> bool {
         self.readiness.get(&agent).is_some_and(|it| matches!(it.hold, Some(Hold::Asked | Hold::Held)))
     }

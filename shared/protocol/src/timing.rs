@@ -8,7 +8,6 @@ pub struct Time(i64);
 
 impl Time {
     /// Later than all other times. Adding to it changes nothing.
-    #[doc(hidden)]
     pub const NEVER: Time = Time(i64::MAX);
 
     /// The nearest time to so many units.

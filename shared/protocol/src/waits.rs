@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::message::Gate;
+use crate::act::Gate;
 
 /// The rank of a flexible slot among steps without slots. Such a step never keeps to the clock: its gates and waits are
 /// all that orders it.
@@ -19,7 +19,7 @@ pub enum Awaited {
     /// The timed literal with this index, in the order of time.
     Literal(usize),
     /// The end of the step of an earlier epoch that has this position in
-    /// [`Continuity::running`](crate::internal::Continuity::running).
+    /// [`Continuity::running`](crate::message::Continuity::running).
     Earlier(usize),
 }
 

@@ -1,5 +1,4 @@
 //! What the searches on maps share: places, lanes, zones, distances and seeded random choices. Internal to lamma.
-#![doc(hidden)]
 
 mod charge;
 mod dijkstra;

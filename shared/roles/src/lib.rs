@@ -4,7 +4,6 @@
 //! [`Roles::of`] reads them from what the actions test and change, never from names. It needs no objects and no state,
 //! so all commands get the same table, also for a standing team whose first load arrives later. `robots` finds the
 //! positions and moves, and `loads` then finds what is picked up and put down. `facts` applies the table to a state.
-#![doc(hidden)]
 
 mod facts;
 mod loads;

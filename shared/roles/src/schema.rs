@@ -100,31 +100,31 @@ impl<'d> Schema<'d> {
         kind
     }
 
-    pub fn is_robot(&self, term: &Term) -> bool {
+    pub(crate) fn is_robot(&self, term: &Term) -> bool {
         self.robots.contains(term)
     }
 
     /// Whether its actor is its only robot.
-    pub fn is_alone(&self) -> bool {
+    pub(crate) fn is_alone(&self) -> bool {
         self.robots.len() == 1
     }
 
     /// The index of a robot among the atom's arguments.
-    pub fn robot_in(&self, atom: &Atom) -> Option<usize> {
+    pub(crate) fn robot_in(&self, atom: &Atom) -> Option<usize> {
         atom.args.iter().position(|term| self.is_robot(term))
     }
 
     /// The parameter that a term is, unless it is a constant or quantified.
-    pub fn param(&self, term: &Term) -> Option<&'d TypedName> {
+    pub(crate) fn param(&self, term: &Term) -> Option<&'d TypedName> {
         self.action.params.iter().find(|param| variable(param) == *term)
     }
 
-    pub fn changes(&self) -> impl Iterator<Item = &'d Atom> {
+    pub(crate) fn changes(&self) -> impl Iterator<Item = &'d Atom> {
         self.added.iter().chain(&self.deleted).copied()
     }
 
     /// The pairs of a deleted fact and another added one of the same predicate, with an argument in common.
-    pub fn replacements(&self) -> Vec<(&'d Atom, &'d Atom)> {
+    pub(crate) fn replacements(&self) -> Vec<(&'d Atom, &'d Atom)> {
         let pairs = self.deleted.iter().flat_map(|&from| self.added.iter().map(move |&to| (from, to)));
         let is_replaced = |(from, to): &(&Atom, &Atom)| {
             from.predicate == to.predicate

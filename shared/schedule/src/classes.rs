@@ -33,12 +33,12 @@ impl Classes {
     }
 
     /// One robot of each class that may work in a mode.
-    pub fn representatives(&self, model: &Model<'_>, mode: usize) -> &[RobotId] {
+    pub(crate) fn representatives(&self, model: &Model<'_>, mode: usize) -> &[RobotId] {
         &self.representatives[model.modes[mode].group]
     }
 
     /// Makes only idle robots represent the classes that may do a job.
-    pub fn drop_busy(&mut self, model: &Model<'_>, routes: &[Route], job: JobId) {
+    pub(crate) fn drop_busy(&mut self, model: &Model<'_>, routes: &[Route], job: JobId) {
         for &mode in &model.jobs[job].solo_modes {
             let group = model.modes[mode].group;
             let classes = &mut self.members[group];

@@ -49,13 +49,17 @@ impl Edit {
     }
 
     /// A robot's itinerary as it was.
-    pub fn original<'t>(&'t self, sequencing: &'t Sequencing, robot: RobotId) -> &'t Itinerary {
+    pub(crate) fn original<'t>(&'t self, sequencing: &'t Sequencing, robot: RobotId) -> &'t Itinerary {
         let saved = self.itineraries.iter().find(|(changed, _)| *changed == robot);
         saved.map_or(&sequencing.itineraries[robot], |(_, itinerary)| itinerary)
     }
 
     /// A resource's order, to be changed.
-    pub fn order<'t>(&mut self, sequencing: &'t mut Sequencing, resource: usize) -> &'t mut Vec<EventId> {
+    pub(crate) fn order<'t>(
+        &mut self,
+        sequencing: &'t mut Sequencing,
+        resource: usize,
+    ) -> &'t mut Vec<EventId> {
         if self.orders.iter().all(|(changed, _)| *changed != resource) {
             let mut copy = self.spare_orders.pop().unwrap_or_default();
             copy.clone_from(&sequencing.orders[resource]);
@@ -64,16 +68,16 @@ impl Edit {
         &mut sequencing.orders[resource]
     }
 
-    pub fn set_vehicle(&mut self, sequencing: &mut Sequencing, tag: usize, vehicle: u8) {
+    pub(crate) fn set_vehicle(&mut self, sequencing: &mut Sequencing, tag: usize, vehicle: u8) {
         self.vehicle = Some((tag, std::mem::replace(&mut sequencing.vehicles[tag], vehicle)));
     }
 
-    pub fn is_changed(&self, robot: RobotId) -> bool {
+    pub(crate) fn is_changed(&self, robot: RobotId) -> bool {
         self.itineraries.iter().any(|(changed, _)| *changed == robot)
     }
 
     /// Recomputes the changed routes, and puts their takes into the orders. Says whether the routes are possible.
-    pub fn finish(&mut self, model: &Model<'_>, sequencing: &mut Sequencing, turn: Turn) -> bool {
+    pub(crate) fn finish(&mut self, model: &Model<'_>, sequencing: &mut Sequencing, turn: Turn) -> bool {
         let Sequencing { itineraries, vehicles, .. } = sequencing;
         if !self.itineraries.iter().all(|&(robot, _)| itineraries[robot].update(model, robot, vehicles)) {
             return false;
@@ -145,7 +149,7 @@ impl Edit {
     }
 
     /// What the change has cost, in events passed.
-    pub fn work(&self, sequencing: &Sequencing) -> usize {
+    pub(crate) fn work(&self, sequencing: &Sequencing) -> usize {
         let routes = self.itineraries.iter().map(|&(robot, _)| &sequencing.itineraries[robot]);
         let recharging = |route: &Itinerary| route.activities.len() > route.operations.len();
         let per_operation = |route| if recharging(route) { RECHARGING_WORK } else { OPERATION_WORK };
@@ -158,7 +162,7 @@ impl Edit {
         self.vehicle = None;
     }
 
-    pub fn undo(&mut self, sequencing: &mut Sequencing) {
+    pub(crate) fn undo(&mut self, sequencing: &mut Sequencing) {
         for (robot, old) in &mut self.itineraries {
             std::mem::swap(old, &mut sequencing.itineraries[*robot]);
         }

@@ -98,7 +98,7 @@ pub(crate) struct Itinerary {
 impl Itinerary {
     /// Recomputes the events from the operations. `vehicles` says by tag which one a ride takes. Says whether the route is
     /// possible.
-    pub fn update(&mut self, model: &Model<'_>, robot: RobotId, vehicles: &[u8]) -> bool {
+    pub(crate) fn update(&mut self, model: &Model<'_>, robot: RobotId, vehicles: &[u8]) -> bool {
         let Some((outcome, recharges)) = evaluate(model, robot, &self.operations) else { return false };
         self.events.clear();
         self.activities.clear();

@@ -83,7 +83,7 @@ impl Inserter {
     }
 
     /// The best insertion into the route of a representative.
-    pub fn best_of_classes(
+    pub(crate) fn best_of_classes(
         &mut self,
         model: &Model<'_>,
         routes: &[Route],

@@ -5,7 +5,6 @@
 //! resources or hand work over, simulated annealing then improves the routes and the order on each resource together.
 //!
 //! Effort is counted and the random numbers have a fixed seed, so a problem always gives the same schedule.
-#![doc(hidden)]
 
 mod annealing;
 mod classes;

@@ -25,7 +25,7 @@ impl Matching {
 
     /// Whether a robot has no seat.
     #[inline]
-    pub fn is_free(&self, robot: usize) -> bool {
+    pub(crate) fn is_free(&self, robot: usize) -> bool {
         self.seat_of[robot].is_none()
     }
 
@@ -35,7 +35,7 @@ impl Matching {
     }
 
     /// Gives an empty seat a free robot.
-    pub fn assign(&mut self, seat: usize, robot: usize, option: usize) {
+    pub(crate) fn assign(&mut self, seat: usize, robot: usize, option: usize) {
         self.seats[seat] = Some((robot, option));
         self.seat_of[robot] = Some(seat);
     }

@@ -166,20 +166,20 @@ impl<'a> Model<'a> {
         self.modes[subjob.modes.start + id.mode].operations.start + id.index
     }
 
-    pub fn network(&self, robot: RobotId) -> &'a Network {
+    pub(crate) fn network(&self, robot: RobotId) -> &'a Network {
         &self.problem.networks[self.problem.robots[robot].network]
     }
 
-    pub fn robots_of(&self, mode: usize) -> &'a [RobotId] {
+    pub(crate) fn robots_of(&self, mode: usize) -> &'a [RobotId] {
         &self.problem.groups[self.modes[mode].group]
     }
 
-    pub fn job_of(&self, operation: usize) -> JobId {
+    pub(crate) fn job_of(&self, operation: usize) -> JobId {
         self.operations[operation].id.job
     }
 
     /// The mean duration of an operation, by the first mode of each subjob.
-    pub fn mean_duration(&self) -> f64 {
+    pub(crate) fn mean_duration(&self) -> f64 {
         let first = self.operations.iter().filter(|op| op.id.mode == 0);
         first.map(|op| op.spec.duration).sum::<Time>() as f64 / self.steps.max(1) as f64
     }

@@ -115,7 +115,7 @@ impl<'a> Neighbourhood<'a> {
         neighbourhood
     }
 
-    pub fn changes_routes(&self) -> bool {
+    pub(crate) fn changes_routes(&self) -> bool {
         self.route_share > 0.0
     }
 

@@ -21,12 +21,12 @@ impl Load {
     pub const UNLIMITED: Load = Load([f64::INFINITY; DIMENSIONS]);
 
     /// The least in each dimension.
-    pub fn min(self, other: Load) -> Load {
+    pub(crate) fn min(self, other: Load) -> Load {
         Load(std::array::from_fn(|at| self.0[at].min(other.0[at])))
     }
 
     /// Whether it is within the limit in every dimension.
-    pub fn fits(&self, limit: &Load) -> bool {
+    pub(crate) fn fits(&self, limit: &Load) -> bool {
         self.0.iter().zip(limit.0).fold(true, |fits, (load, limit)| fits & (*load <= limit + LOAD_TOLERANCE))
     }
 }
@@ -255,7 +255,6 @@ impl Operation {
 
 /// The position of an operation in a [`Problem`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[expect(missing_docs, reason = "each field is an index into the list of that name")]
 pub struct OperationId {
     pub job: JobId,
     pub recipe: usize,

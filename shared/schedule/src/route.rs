@@ -36,7 +36,7 @@ impl Progress {
 
     /// Goes to the operation and does it. Says whether it starts in time and with a load that it allows.
     #[inline]
-    pub fn visit(&mut self, network: &Network, operation: &Operation) -> bool {
+    pub(crate) fn visit(&mut self, network: &Network, operation: &Operation) -> bool {
         self.travel(network, operation.site);
         let possible =
             self.time.max(operation.earliest) <= operation.latest && self.load.fits(&operation.most_load);
@@ -106,7 +106,7 @@ pub(crate) struct Gap {
 impl Gap {
     /// The outcome, without recharging, if the rest of the route follows `progress`. Loads are not checked.
     #[inline]
-    pub fn finish(&self, network: &Network, progress: &Progress) -> Option<Outcome> {
+    pub(crate) fn finish(&self, network: &Network, progress: &Progress) -> Option<Outcome> {
         let leg = network.leg(progress.at, self.next);
         let arrival = progress.time + Time::from(leg.time);
         (arrival <= self.latest).then(|| Outcome {
@@ -119,7 +119,7 @@ impl Gap {
     }
 
     #[inline]
-    pub fn carries(&self, load: &Load) -> bool {
+    pub(crate) fn carries(&self, load: &Load) -> bool {
         load.fits(&self.most_load)
     }
 }
@@ -153,7 +153,7 @@ impl Route {
     }
 
     /// Recomputes the route after its operations have changed. Says whether it is possible.
-    pub fn update(&mut self, model: &Model<'_>) -> bool {
+    pub(crate) fn update(&mut self, model: &Model<'_>) -> bool {
         let Some((outcome, _)) = evaluate(model, self.robot, &self.operations) else { return false };
         self.outcome = outcome;
         let network = model.network(self.robot);

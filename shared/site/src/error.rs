@@ -6,8 +6,7 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 use lamma_pddl::suggest::did_you_mean;
-use lamma_world::WorldError;
-use lamma_world::internal::printable;
+use lamma_world::{WorldError, printable};
 
 pub(crate) type Result<T> = std::result::Result<T, WorldError>;
 
@@ -28,7 +27,7 @@ impl Origin {
     }
 
     /// How a message about `other` refers to this line.
-    pub fn seen_from(&self, other: &Origin) -> String {
+    pub(crate) fn seen_from(&self, other: &Origin) -> String {
         if self.file == other.file {
             format!("line {}", self.line)
         } else {

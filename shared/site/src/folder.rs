@@ -2,8 +2,7 @@
 
 use std::path::Path;
 
-use lamma_world::WorldError;
-use lamma_world::internal::ON_LOST_FILE;
+use lamma_world::{ON_LOST_FILE, WorldError};
 
 use crate::error::Result;
 

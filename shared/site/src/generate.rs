@@ -2,8 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use lamma_world::WorldError;
-use lamma_world::internal::{printable, write_new};
+use lamma_world::{WorldError, printable, write_new};
 
 use crate::check::check;
 use crate::error::list;

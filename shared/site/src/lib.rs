@@ -15,8 +15,4 @@ mod site;
 mod tests;
 mod write;
 
-/// For lamma's other crates; not a stable interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::generate::{Generated, csv_files, generate, generate_solar_farm};
-}
+pub use generate::{Generated, csv_files, generate, generate_solar_farm};

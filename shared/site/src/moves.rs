@@ -40,7 +40,7 @@ impl Network {
         Network { ground: is_used(false).then(ground), air: is_used(true).then(|| straight(site)) }
     }
 
-    pub fn moves(&self, flies: bool) -> Option<&Moves> {
+    pub(crate) fn moves(&self, flies: bool) -> Option<&Moves> {
         if flies { self.air.as_ref() } else { self.ground.as_ref() }
     }
 }

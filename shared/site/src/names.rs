@@ -43,7 +43,7 @@ impl Label {
     }
 
     /// Whether instructions need the original spelling in `[names]`, because the PDDL name has lost some of it.
-    pub fn is_respelled(&self) -> bool {
+    pub(crate) fn is_respelled(&self) -> bool {
         self.text.to_lowercase().replace(' ', "-") != self.name
     }
 }

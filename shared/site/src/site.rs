@@ -98,17 +98,17 @@ pub(crate) struct Job {
 }
 
 impl Verb {
-    pub fn is_carry(&self) -> bool {
+    pub(crate) fn is_carry(&self) -> bool {
         self.label.name == CARRY
     }
 }
 
 impl Site {
-    pub fn place_name(&self, place: usize) -> &str {
+    pub(crate) fn place_name(&self, place: usize) -> &str {
         &self.places[place].label.name
     }
 
-    pub fn object_name(&self, object: usize) -> &str {
+    pub(crate) fn object_name(&self, object: usize) -> &str {
         &self.objects[object].label.name
     }
 
@@ -118,7 +118,7 @@ impl Site {
     }
 
     /// The jobs of each verb.
-    pub fn jobs_by_verb(&self) -> Vec<Vec<&Job>> {
+    pub(crate) fn jobs_by_verb(&self) -> Vec<Vec<&Job>> {
         let mut jobs = vec![Vec::new(); self.verbs.len()];
         for job in &self.jobs {
             jobs[job.verb].push(job);

@@ -2,11 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::internal::{Constraint, Formula};
-use lamma_planner::internal::{Monitor, Monitors};
-use lamma_planner::{Interpreter, WorldState};
+use lamma_pddl::{Constraint, Formula, Name};
+use lamma_planner::{Interpreter, Monitor, Monitors, WorldState};
 
 use crate::linear::margins;
 
@@ -56,8 +54,8 @@ pub fn least_levels(
 #[test]
 fn only_an_unconditional_bound_on_one_battery_is_its_floor() {
     use lamma_pddl::ast::TypedName;
-    use lamma_pddl::internal::parse_constraint;
-    use lamma_planner::internal::{PROBLEM, Snapshot};
+    use lamma_pddl::parse_constraint;
+    use lamma_planner::{PROBLEM, Snapshot};
 
     let text = "(define (domain d) (:predicates (night)) (:functions (charge ?r)))";
     let domain = lamma_pddl::parse_domain(&lamma_pddl::Source::new("d", text)).unwrap().value;

@@ -65,7 +65,7 @@ impl Clock {
     }
 
     /// A time in ticks, not rounded.
-    pub fn exact_ticks(self, units: f64) -> f64 {
+    pub(crate) fn exact_ticks(self, units: f64) -> f64 {
         units / self.scale * TICKS
     }
 

@@ -26,7 +26,7 @@ impl Delay {
     }
 
     /// Timed literals that set the delayed steps no deadline. Those after the plan's end are left out.
-    pub fn literals(&self, literals: &[TimedLiteral], happenings: &[Happening]) -> Vec<TimedLiteral> {
+    pub(crate) fn literals(&self, literals: &[TimedLiteral], happenings: &[Happening]) -> Vec<TimedLiteral> {
         let mut kept = Vec::new();
         for happening in happenings {
             if let Event::Literal(index) = happening.event {

@@ -6,7 +6,6 @@
 //!
 //! Everything is recognised from what actions read and write, never from names. It is a guide for search, and may be wrong
 //! or incomplete: plans made with it are checked by the interpreter.
-#![doc(hidden)]
 
 pub mod actions;
 mod battery;

@@ -57,7 +57,7 @@ impl Linear {
 
     /// The sum.
     #[must_use]
-    pub fn plus(mut self, other: Linear) -> Linear {
+    pub(crate) fn plus(mut self, other: Linear) -> Linear {
         self.constant += other.constant;
         for (function, factor) in other.factors {
             *self.factors.entry(function).or_default() += factor;

@@ -59,18 +59,18 @@ impl Overlaps {
     }
 
     /// Whether no action needs another to be running.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.needs.is_empty()
     }
 
     /// Whether one robot may do both actions at the same time.
-    pub fn allow(&self, one: &Name, other: &Name) -> bool {
+    pub(crate) fn allow(&self, one: &Name, other: &Name) -> bool {
         self.needs.contains(&(one.clone(), other.clone()))
             || self.needs.contains(&(other.clone(), one.clone()))
     }
 
     /// What a step of this action takes from its robot, for a scheduler. Two steps share a lock unless they may overlap.
-    pub fn locks(&self, action: &Name, robot: &Name) -> Vec<Name> {
+    pub(crate) fn locks(&self, action: &Name, robot: &Name) -> Vec<Name> {
         // All actions that are in no pair count as one more.
         let rest = self.involved.len();
         let own = self.involved.binary_search(action).unwrap_or(rest);

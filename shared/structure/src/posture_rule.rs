@@ -84,7 +84,7 @@ fn unnamed(condition: &GroundCondition, robot: &Name) -> GroundCondition {
 
 impl Rule {
     /// What a condition asks of a robot's posture.
-    pub fn asking(postures: &Postures, robot: &Name, condition: &GroundCondition) -> Rule {
+    pub(crate) fn asking(postures: &Postures, robot: &Name, condition: &GroundCondition) -> Rule {
         let condition = unnamed(&only(condition, &|leaf| postures.is_tested_by(leaf)), robot);
         Rule { condition, effects: Vec::new() }
     }

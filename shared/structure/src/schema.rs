@@ -74,22 +74,22 @@ impl<'a> Schema<'a> {
     }
 
     /// Whether it changes a whole set of facts.
-    pub fn is_quantified(&self) -> bool {
+    pub(crate) fn is_quantified(&self) -> bool {
         self.action.effect.conjuncts().iter().any(|effect| matches!(effect, Effect::Forall(..)))
     }
 
     /// The position of the actor among the terms.
-    pub fn actor_in(&self, terms: &[Term]) -> Option<usize> {
+    pub(crate) fn actor_in(&self, terms: &[Term]) -> Option<usize> {
         let actor = &self.action.params.first()?.name;
         terms.iter().position(|term| matches!(term, Term::Variable(name) if name == actor))
     }
 
-    pub fn is_own(&self, terms: &[Term]) -> bool {
+    pub(crate) fn is_own(&self, terms: &[Term]) -> bool {
         self.actor_in(terms).is_some()
     }
 
     /// The pairs of an own fact that it requires and deletes, and one that it adds.
-    pub fn transitions(&self) -> Vec<(&'a Atom, &'a Atom)> {
+    pub(crate) fn transitions(&self) -> Vec<(&'a Atom, &'a Atom)> {
         let own = |value: bool| {
             self.writes.iter().filter(move |w| w.1 == value && self.is_own(&w.0.args)).map(|w| w.0)
         };

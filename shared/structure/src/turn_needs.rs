@@ -51,7 +51,7 @@ impl TurnNeeds<'_> {
     }
 
     /// Whether one of two needs holds when the other does not, as being empty and carrying something do.
-    pub fn are_alternatives(&self, one: &Literal, other: &Literal) -> bool {
+    pub(crate) fn are_alternatives(&self, one: &Literal, other: &Literal) -> bool {
         if one.atom.predicate == other.atom.predicate {
             return one.atom == other.atom && one.holds != other.holds;
         }

@@ -104,7 +104,7 @@ impl Poses {
     }
 
     /// Adds the instances of the ungrounded turns that a robot with this posture can take at a place.
-    pub fn ground_at(&mut self, grounding: Grounding<'_>, place: &GroundAtom, posture: &Posture) {
+    pub(crate) fn ground_at(&mut self, grounding: Grounding<'_>, place: &GroundAtom, posture: &Posture) {
         let world = grounding.world;
         for (action, robot) in self.ungrounded.clone() {
             let Some(action) = world.action(&action) else { continue };
@@ -129,7 +129,7 @@ impl Poses {
     }
 
     /// The steps on the spot that a robot with this posture may be able to take at a place.
-    pub fn steps_at<'a>(&'a self, place: &GroundAtom, posture: &Posture) -> Vec<&'a OnTheSpot> {
+    pub(crate) fn steps_at<'a>(&'a self, place: &GroundAtom, posture: &Posture) -> Vec<&'a OnTheSpot> {
         let keys = posture.facts.iter().chain([place]).cloned().map(Some).chain([None]);
         keys.filter_map(|key| self.steps.get(&key)).flatten().collect()
     }

@@ -11,7 +11,6 @@ pub fn written(action: &Name) -> &str {
 
 /// An action that fits none of the recognised patterns. Plans may still use it, but the scheduler may not.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[expect(missing_docs, reason = "each variant's text says what its fields are")]
 pub enum Unfit {
     /// Its steps change a whole set of facts, so they belong to no single job. Name the objects as parameters instead.
     #[error("`{}` has a `forall` effect", written(.action))]

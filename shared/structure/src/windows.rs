@@ -24,7 +24,7 @@ impl Interval {
     pub const ALWAYS: Interval = Interval { from: 0, until: Time::MAX / 2 };
 
     /// The times that are in both lists.
-    pub fn intersect(left: &[Interval], right: &[Interval]) -> Vec<Interval> {
+    pub(crate) fn intersect(left: &[Interval], right: &[Interval]) -> Vec<Interval> {
         let pairs = left.iter().flat_map(|a| right.iter().map(move |b| (a, b)));
         let both = pairs.map(|(a, b)| Interval { from: a.from.max(b.from), until: a.until.min(b.until) });
         both.filter(|interval| interval.from <= interval.until).collect()
@@ -55,7 +55,7 @@ impl Windows {
     }
 
     /// Whether timed literals change the fact.
-    pub fn changes(&self, fact: &GroundAtom) -> bool {
+    pub(crate) fn changes(&self, fact: &GroundAtom) -> bool {
         self.changes.contains_key(fact)
     }
 
@@ -65,7 +65,7 @@ impl Windows {
     }
 
     /// When a literal holds, without the ticks at which it changes.
-    pub fn holding(&self, literal: &Literal) -> Vec<Interval> {
+    pub(crate) fn holding(&self, literal: &Literal) -> Vec<Interval> {
         let Some((now, changes)) = self.changes.get(&literal.atom) else { return vec![Interval::ALWAYS] };
         // Where timed literals only ever take it away, an action has to bring it about.
         let is_given = changes.iter().any(|change| change.1 == literal.holds);

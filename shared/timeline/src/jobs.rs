@@ -79,21 +79,21 @@ impl Job {
     }
 
     /// The same job with a goal that may be undone later. A robot that it sends somewhere goes on working.
-    pub fn passing(self) -> Self {
+    pub(crate) fn passing(self) -> Self {
         let robots = self.parks.map(|robot| vec![robot]).or(self.robots);
         Job { is_lasting: false, parks: None, claims: Vec::new(), robots, ..self }
     }
 
-    pub fn allows(&self, robot: RobotId) -> bool {
+    pub(crate) fn allows(&self, robot: RobotId) -> bool {
         self.robots.as_ref().is_none_or(|robots| robots.contains(&robot))
     }
 
-    pub fn is_changed_by(&self, operator: &Operator) -> bool {
+    pub(crate) fn is_changed_by(&self, operator: &Operator) -> bool {
         operator.writes.iter().any(|write| self.fluents.contains(&write.fluent))
     }
 
     /// Whether a step of this job has to wait for the goals that it follows.
-    pub fn holds_back(&self, operator: &Operator) -> bool {
+    pub(crate) fn holds_back(&self, operator: &Operator) -> bool {
         self.is_changed_by(operator)
             || operator.writes.iter().any(|write| self.fluents_before.contains(&write.fluent))
     }

@@ -9,7 +9,6 @@
 //!
 //! The search is incomplete and proves nothing, and its plans are checked by the interpreter. Effort is counted, so the
 //! same task and seed give the same plan, unless a time limit ends the search.
-#![doc(hidden)]
 
 mod forward;
 mod ground;

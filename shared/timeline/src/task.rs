@@ -1,6 +1,7 @@
 //! The input and output of [`search`](crate::search()): a team's task, the plan to start from, the options, and the
 //! resulting steps. *Effort* is counted work, not time.
 
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, TypedName};
@@ -11,21 +12,28 @@ use thiserror::Error;
 pub type Invariant = BTreeMap<Name, Vec<usize>>;
 
 /// A team's task. The first parameter of each action is the robot that does it.
-#[derive(Clone, Debug)]
+///
+/// It is serialised without the fields that a PDDL domain and problem state.
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Task {
     /// The actions of all robots.
+    #[serde(skip)]
     pub domain: Domain,
     /// Empty if every step takes one unit of time.
+    #[serde(skip)]
     pub timing: Timing,
     /// Beside the domain's constants.
+    #[serde(skip)]
     pub objects: Vec<TypedName>,
     /// The robots that can act. Each does one step at a time.
     pub robots: Vec<Robot>,
     /// The actions that do not occupy their actor.
     pub equipment_actions: Vec<Name>,
     /// What holds at the start.
+    #[serde(skip)]
     pub facts: BTreeSet<GroundAtom>,
     /// The numbers at the start.
+    #[serde(skip)]
     pub values: BTreeMap<GroundAtom, f64>,
     /// The time of the start, on the clock of the timed literals.
     pub now: f64,
@@ -41,11 +49,12 @@ pub struct Task {
     /// Whether a robot among another's parameters is busy meanwhile.
     pub partners_are_busy: bool,
     /// Mutex groups that guide the search. A wrong one costs quality, but makes no plan invalid.
+    #[serde(skip)]
     pub invariants: Vec<Invariant>,
 }
 
 /// A robot of the team.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Robot {
     /// Its object.
     pub name: Name,
@@ -58,7 +67,7 @@ pub struct Robot {
 }
 
 /// A fact or number that a running step uses. [`Task::facts`] and [`Task::values`] have its value after that step.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Pending {
     /// The fact or number.
     pub atom: GroundAtom,
@@ -69,7 +78,7 @@ pub struct Pending {
 }
 
 /// A condition that the plan is to reach.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Goal {
     /// It is cut into jobs, unless it is optional.
     pub condition: Condition,
@@ -96,7 +105,7 @@ impl Goal {
 }
 
 /// A linear objective. The makespan breaks ties.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Prices {
     /// The cost of one unit of makespan.
     pub time: f64,
@@ -112,7 +121,7 @@ impl Default for Prices {
 }
 
 /// What a search begins with. Steps are in the order of their starts.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Start {
     /// No steps.
     Empty,
@@ -123,7 +132,7 @@ pub enum Start {
 }
 
 /// How long and how a search runs.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Options {
     /// The seed of the search's random choices.
     pub seed: u64,
@@ -139,7 +148,7 @@ pub struct Options {
 }
 
 /// A step of a plan. Times count from the start.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PlannedStep {
     /// Its action.
     pub action: Name,
@@ -148,6 +157,7 @@ pub struct PlannedStep {
     /// When it starts.
     pub start: f64,
     /// `None` for an instantaneous action.
+    #[serde(skip)]
     pub duration: Option<f64>,
 }
 

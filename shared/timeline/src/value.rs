@@ -23,12 +23,12 @@ pub(crate) struct Range {
 impl Range {
     pub const TRUE: Range = Range::exactly(1.0);
 
-    pub const fn exactly(value: f64) -> Self {
+    pub(crate) const fn exactly(value: f64) -> Self {
         Range { low: value, high: value }
     }
 
     /// The values that compare so to the bound.
-    pub fn compared(by: Comparison, bound: f64) -> Self {
+    pub(crate) fn compared(by: Comparison, bound: f64) -> Self {
         match by {
             Comparison::Less => Range { low: f64::NEG_INFINITY, high: bound - STRICT },
             Comparison::LessEqual => Range { low: f64::NEG_INFINITY, high: bound },
@@ -43,11 +43,11 @@ impl Range {
     }
 
     /// Whether a value has to rise to get into the range, or to stay there for longer.
-    pub fn is_above(self, value: f64) -> bool {
+    pub(crate) fn is_above(self, value: f64) -> bool {
         if self.contains(value) { self.low > 0.0 || self.high.is_infinite() } else { value < self.low }
     }
 
-    pub fn shifted(self, by: f64) -> Self {
+    pub(crate) fn shifted(self, by: f64) -> Self {
         Range { low: self.low + by, high: self.high + by }
     }
 }
@@ -60,10 +60,10 @@ pub(crate) enum Change {
 }
 
 impl Change {
-    pub const ADD: Change = Change::Set(1.0);
+    pub(crate) const ADD: Change = Change::Set(1.0);
     pub const DELETE: Change = Change::Set(0.0);
 
-    pub fn applied_to(self, value: f64) -> f64 {
+    pub(crate) fn applied_to(self, value: f64) -> f64 {
         match self {
             Change::Set(new) => new,
             Change::Shift(amount) => value + amount,
@@ -71,7 +71,7 @@ impl Change {
     }
 
     /// Whether two steps may make these changes at the same moment.
-    pub fn commutes_with(self, other: Change) -> bool {
+    pub(crate) fn commutes_with(self, other: Change) -> bool {
         matches!((self, other), (Change::Shift(_), Change::Shift(_)))
     }
 }

@@ -40,11 +40,11 @@ pub(crate) struct Action<'m> {
 }
 
 impl Action<'_> {
-    pub fn end(&self) -> Time {
+    pub(crate) fn end(&self) -> Time {
         self.start + self.link.duration
     }
 
-    pub fn stop(&self) -> Option<usize> {
+    pub(crate) fn stop(&self) -> Option<usize> {
         match self.link.kind {
             Kind::Move { .. } => None,
             Kind::Stop { index, .. } => Some(index),
@@ -90,7 +90,7 @@ pub(crate) struct State {
 }
 
 impl State {
-    pub fn initial(robot: &Robot) -> State {
+    pub(crate) fn initial(robot: &Robot) -> State {
         State {
             place: robot.start,
             pose: robot.pose,

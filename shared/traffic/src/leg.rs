@@ -39,17 +39,17 @@ impl Leg {
     }
 
     /// See [`Target::distance`].
-    pub fn time_from(&self, place: usize) -> Time {
+    pub(crate) fn time_from(&self, place: usize) -> Time {
         ticks(self.time.distance(place))
     }
 
     /// See [`Target::bound`].
-    pub fn least_time_from(&self, place: usize) -> Time {
+    pub(crate) fn least_time_from(&self, place: usize) -> Time {
         ticks(self.time.bound(place))
     }
 
     /// Whether the path and the charge suffice to go on from `state`.
-    pub fn is_feasible(&self, state: &State) -> bool {
+    pub(crate) fn is_feasible(&self, state: &State) -> bool {
         self.is_feasible_without_turns(state)
             && state.charge + CHARGE_TOLERANCE >= self.charge_with_turns(state.place, state.pose)
     }

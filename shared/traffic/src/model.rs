@@ -96,12 +96,12 @@ impl<'p> Model<'p> {
         State::initial(&self.robots[robot])
     }
 
-    pub fn moves(&self, robot: usize, place: usize) -> &[Link] {
+    pub(crate) fn moves(&self, robot: usize, place: usize) -> &[Link] {
         &self.graphs[self.robots[robot].graph][place]
     }
 
     /// The moves that a robot can make next, with their turns.
-    pub fn moves_from(&self, robot: usize, state: &State) -> &[Link] {
+    pub(crate) fn moves_from(&self, robot: usize, state: &State) -> &[Link] {
         let poses = self.turned[self.robots[robot].graph].get(state.place);
         poses
             .and_then(|poses| poses.get(usize::from(state.pose)))
@@ -109,33 +109,33 @@ impl<'p> Model<'p> {
     }
 
     /// The link of an edge of the problem, unless it leads to a closed place.
-    pub fn edge(&self, robot: usize, from: Place, index: usize) -> Option<&Link> {
+    pub(crate) fn edge(&self, robot: usize, from: Place, index: usize) -> Option<&Link> {
         self.moves(robot, from).iter().find(|link| matches!(link.kind, Kind::Move { edge } if edge == index))
     }
 
     /// The work of building this model, in the router's units of effort.
-    pub fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         4 * self.robots.len() + 2 * self.graphs.len() * self.capacity.len()
     }
 
     /// The zone that a link leaves and the one that it enters, where those differ.
-    pub fn crossing(&self, link: &Link) -> (Option<usize>, Option<usize>) {
+    pub(crate) fn crossing(&self, link: &Link) -> (Option<usize>, Option<usize>) {
         let (from, to) = (self.zones[link.from], self.zones[link.to]);
         if from == to { (None, None) } else { (from, to) }
     }
 
-    pub fn leg_count(&self) -> usize {
+    pub(crate) fn leg_count(&self) -> usize {
         self.legs.iter().map(Vec::len).sum()
     }
 
     /// The cost of the robot's route without traffic.
-    pub fn least_cost(&self, robot: usize) -> f64 {
+    pub(crate) fn least_cost(&self, robot: usize) -> f64 {
         let first = &self.legs[robot][0];
         first.cost.length + first.later_cost
     }
 
     /// Whether the robot has done its stops and may stay at `place`.
-    pub fn is_done(&self, robot: usize, leg: usize, place: usize) -> bool {
+    pub(crate) fn is_done(&self, robot: usize, leg: usize, place: usize) -> bool {
         let robot = &self.robots[robot];
         leg == robot.stops.len() && robot.end.is_none_or(|end| end == place)
     }

@@ -33,7 +33,7 @@ impl<'m> Round<'m> {
         Round { model, states: Vec::new(), steps: Vec::new(), occupants, decided: Vec::new() }
     }
 
-    pub fn begin(&mut self, states: &[State]) {
+    pub(crate) fn begin(&mut self, states: &[State]) {
         debug_assert_eq!(states.len(), self.model.robots.len(), "each robot needs a state");
         self.states.drain(..).for_each(|state| self.occupants[state.place].clear());
         self.states.extend(states);
@@ -43,7 +43,7 @@ impl<'m> Round<'m> {
     }
 
     /// Whether the robot is done, or waits for other robots' stops.
-    pub fn is_idle(&self, robot: usize) -> bool {
+    pub(crate) fn is_idle(&self, robot: usize) -> bool {
         let State { leg, place, .. } = self.states[robot];
         match self.model.robots[robot].stops.get(leg) {
             Some(stop) => stop.after.iter().any(|id| self.states[id.robot].leg <= id.stop),
@@ -52,7 +52,7 @@ impl<'m> Round<'m> {
     }
 
     /// What the robot may do if there is room. `None` is to stay.
-    pub fn options(&self, robot: usize) -> Vec<Option<&'m Link>> {
+    pub(crate) fn options(&self, robot: usize) -> Vec<Option<&'m Link>> {
         let state = &self.states[robot];
         let legs = &self.model.legs[robot];
         let stop =
@@ -65,14 +65,14 @@ impl<'m> Round<'m> {
     }
 
     /// Makes the robot take one of its options. Returns false if it cannot.
-    pub fn force(&mut self, robot: usize, option: Option<&'m Link>, random: &mut Random) -> bool {
+    pub(crate) fn force(&mut self, robot: usize, option: Option<&'m Link>, random: &mut Random) -> bool {
         !std::mem::replace(&mut self.decided[robot], true)
             && option.is_none_or(|link| self.step(robot, link, 0, random))
     }
 
     /// Gives the robot its turn, unless it has had it. With a `depth` above 0 it is pushed and must leave.
     /// Returns whether it took a step.
-    pub fn turn(&mut self, robot: usize, depth: usize, random: &mut Random) -> bool {
+    pub(crate) fn turn(&mut self, robot: usize, depth: usize, random: &mut Random) -> bool {
         if depth > LONGEST_PUSH || std::mem::replace(&mut self.decided[robot], true) {
             return false;
         }

@@ -30,7 +30,7 @@ impl Hold {
     }
 
     /// The least that any route from `state` holds.
-    pub fn departure(model: &Model, robot: usize, state: &State) -> Vec<Self> {
+    pub(crate) fn departure(model: &Model, robot: usize, state: &State) -> Vec<Self> {
         let ride = model.legs[robot][state.leg].stop.iter().filter(|stop| stop.from == state.place);
         let vacates =
             model.moves_from(robot, state).iter().chain(ride).map(|link| link.turning + link.vacates).min();
@@ -161,12 +161,12 @@ impl<'w> Reservations<'w> {
         }
     }
 
-    pub fn safe(&self, resource: usize) -> &[Interval] {
+    pub(crate) fn safe(&self, resource: usize) -> &[Interval] {
         &self.occupancies[resource].safe
     }
 
     /// The first time from `earliest` on when the resource has room for `duration`.
-    pub fn first_gap(&self, resource: usize, earliest: Time, duration: Time) -> Time {
+    pub(crate) fn first_gap(&self, resource: usize, earliest: Time, duration: Time) -> Time {
         let safe = self.safe(resource);
         let later = &safe[safe.partition_point(|safe| safe.until < earliest + duration)..];
         later
@@ -176,7 +176,7 @@ impl<'w> Reservations<'w> {
     }
 
     /// The robots that leave no room for `hold`.
-    pub fn blockers(&self, hold: &Hold) -> impl Iterator<Item = usize> {
+    pub(crate) fn blockers(&self, hold: &Hold) -> impl Iterator<Item = usize> {
         let Interval { from, until } = hold.during;
         let fits = self.first_gap(hold.resource, from, until - from) == from;
         let held = if fits { &[][..] } else { &self.occupancies[hold.resource].held };

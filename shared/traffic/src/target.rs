@@ -33,12 +33,12 @@ pub(crate) struct Target {
 
 impl Target {
     /// At most the distance from a place. On a small map, it is the distance.
-    pub fn bound(&self, place: usize) -> f64 {
+    pub(crate) fn bound(&self, place: usize) -> f64 {
         rounded(self.guide.from(place))
     }
 
     /// The distance from a place. On a large map, the first call takes a search of the whole map.
-    pub fn distance(&self, place: usize) -> f64 {
+    pub(crate) fn distance(&self, place: usize) -> f64 {
         let Some((target, distances)) = &self.inexact else { return self.bound(place) };
         rounded(self.table.get_or_init(|| distances.borrow_mut().table(*target))[place])
     }
@@ -64,7 +64,7 @@ impl<'a> Targets<'a> {
         Targets { graphs, distances: BTreeMap::new(), anywhere }
     }
 
-    pub fn of_leg(
+    pub(crate) fn of_leg(
         &mut self,
         graph: usize,
         metric: Metric,

@@ -29,7 +29,7 @@ pub(crate) struct Situation {
 }
 
 impl Situation {
-    pub fn at_start(model: &Model<'_>) -> Self {
+    pub(crate) fn at_start(model: &Model<'_>) -> Self {
         let starts = || (0..model.robots.len()).map(|robot| model.start(robot));
         Situation {
             places: starts().map(|start| start.place).collect(),
@@ -108,7 +108,7 @@ impl<'a> Router<'a> {
     }
 
     /// A trip by some of these robots. Each pushes so many others aside at most, and then hands the load over if it can.
-    pub fn trip(
+    pub(crate) fn trip(
         &mut self,
         now: &Situation,
         trip: &Trip,
@@ -260,7 +260,7 @@ impl<'a> Router<'a> {
     }
 
     /// The ways of all robots to their ends.
-    pub fn homeward(&mut self, now: &Situation, random: &mut Random) -> Option<Turn> {
+    pub(crate) fn homeward(&mut self, now: &Situation, random: &mut Random) -> Option<Turn> {
         self.place_robots(now);
         for (robot, own) in self.part.robots.iter_mut().zip(&self.problem.robots) {
             robot.end = own.end;

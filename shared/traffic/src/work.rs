@@ -26,11 +26,11 @@ impl<'a> Work<'a> {
     }
 
     /// Replaces what is left of the budget.
-    pub fn allow(&self, units: u64) {
+    pub(crate) fn allow(&self, units: u64) {
         self.limit.set(self.spent().saturating_add(units));
     }
 
-    pub fn spend(&self, units: usize) {
+    pub(crate) fn spend(&self, units: usize) {
         self.spent.set(self.spent() + units as u64);
         if self.spent() >= self.next_poll.get() {
             self.next_poll.set(self.spent() + POLL_INTERVAL);
@@ -38,15 +38,15 @@ impl<'a> Work<'a> {
         }
     }
 
-    pub fn spent(&self) -> u64 {
+    pub(crate) fn spent(&self) -> u64 {
         self.spent.get()
     }
 
-    pub fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         self.was_cancelled() || self.spent() >= self.limit.get()
     }
 
-    pub fn was_cancelled(&self) -> bool {
+    pub(crate) fn was_cancelled(&self) -> bool {
         self.was_cancelled.get()
     }
 }

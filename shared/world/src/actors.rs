@@ -65,7 +65,7 @@ impl<'a> Roster<'a> {
 
     /// All actions, and the robots that have any. `on_lost` is nobody's if its only parameter is the robot, and so is
     /// an action that takes its robot off the map.
-    pub fn skills(&self, files: &[DomainFile], on_lost: Option<&str>) -> (Vec<Skill>, Vec<TeamAgent>) {
+    pub(crate) fn skills(&self, files: &[DomainFile], on_lost: Option<&str>) -> (Vec<Skill>, Vec<TeamAgent>) {
         let mut skills: Vec<Skill> = Vec::new();
         let mut variants: BTreeMap<&Name, Vec<usize>> = BTreeMap::new();
         // Per robot and action name: how specific the file is that defines it, and the skill.
@@ -185,14 +185,14 @@ fn robot_kinds(robots: &[&TypedName], init: &[Init], files: &[DomainFile]) -> Ve
 
 impl Skill {
     /// The action and its durative form with these parameters, and without `:agent`.
-    pub fn with_params(&self, params: Vec<TypedName>) -> (Action, Option<DurativeAction>) {
+    pub(crate) fn with_params(&self, params: Vec<TypedName>) -> (Action, Option<DurativeAction>) {
         let durative =
             self.durative.clone().map(|d| DurativeAction { agent: None, params: params.clone(), ..d });
         (Action { agent: None, params, ..self.action.clone() }, durative)
     }
 
     /// The parameters with the actor in front; one of `robot_types` is added where there is none.
-    pub fn actor_first(&self, robot_types: &[Name]) -> Vec<TypedName> {
+    pub(crate) fn actor_first(&self, robot_types: &[Name]) -> Vec<TypedName> {
         let mut params = self.action.params.clone();
         // The name tells the equipment's actions from those that a robot's own file makes that robot's.
         let name = if self.is_common { "lamma-actor" } else { "lamma-owner" };

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use lamma_pddl::ast::{Domain, TypedName};
-use lamma_pddl::check::internal::repair_domain;
-use lamma_pddl::internal::{
-    ConstrainedDomain, TaskConstraints, parse_constrained_domain, parse_constrained_problem,
+use lamma_pddl::check::repair_domain;
+use lamma_pddl::{
+    ConstrainedDomain, Name, Source, TaskConstraints, TimedDomain, parse_constrained_domain,
+    parse_constrained_problem,
 };
-use lamma_pddl::{Name, Source, TimedDomain};
 
 use crate::contingent::{Observations, Uncertain};
 use crate::error::{WorldError, checked};
@@ -39,7 +39,7 @@ pub(crate) struct Files {
 }
 
 impl Files {
-    pub fn of_folder(folder: &Path) -> Result<Self, WorldError> {
+    pub(crate) fn of_folder(folder: &Path) -> Result<Self, WorldError> {
         if folder.is_file() {
             return Err(WorldError::invalid(folder, advice_on_file(folder)));
         }
@@ -82,7 +82,7 @@ impl Files {
         Ok(Files { domains, problem, uncertain, settings, settings_path })
     }
 
-    pub fn of_task(domain_path: &Path, problem: &Path) -> Result<Self, WorldError> {
+    pub(crate) fn of_task(domain_path: &Path, problem: &Path) -> Result<Self, WorldError> {
         let problem = read(problem)?;
         let uncertain = Uncertain::read(&problem)?;
         Ok(Files {

@@ -14,7 +14,7 @@ pub(crate) struct FloorPlan(Vec<Place>);
 
 impl FloorPlan {
     /// Places that are numbered from 1, row by row from the top left.
-    pub fn grid(kind: &str, width: usize, height: usize) -> FloorPlan {
+    pub(crate) fn grid(kind: &str, width: usize, height: usize) -> FloorPlan {
         let place = |index: usize| Place {
             name: format!("{kind}{}", index + 1),
             position: [index % width, height - 1 - index / width],
@@ -24,7 +24,7 @@ impl FloorPlan {
     }
 
     /// Each floor is a corridor with the lobby at its left end and wards on alternating sides.
-    pub fn hospital(floors: usize, wards: usize) -> FloorPlan {
+    pub(crate) fn hospital(floors: usize, wards: usize) -> FloorPlan {
         let mut places = Vec::new();
         for floor in 0..floors {
             // `[positions]` is one plane, so the floors lie one above the other in it.
@@ -44,7 +44,7 @@ impl FloorPlan {
     }
 
     /// The tables, to be appended to the world's other settings.
-    pub fn tables(&self) -> String {
+    pub(crate) fn tables(&self) -> String {
         let mut text = String::from(
             "\n# Where the report draws each place, in metres. Planning ignores this.\n[positions]\n",
         );

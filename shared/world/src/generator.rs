@@ -37,7 +37,7 @@ impl Generator {
     }
 
     /// Two different ones from 1 to `most`.
-    pub fn pair(&mut self, most: usize) -> (usize, usize) {
+    pub(crate) fn pair(&mut self, most: usize) -> (usize, usize) {
         let first = self.draw(most);
         (first, (first - 1 + self.draw(most - 1)) % most + 1)
     }

@@ -17,7 +17,7 @@ const HEAD: &str = "\
 ";
 
 /// The files for a domain in which only the `on_lost` action has conditional effects, and is the last `:action`. A folder
-/// that has the whole domain from an earlier release keeps it.
+/// that has the whole domain already keeps it.
 pub fn domain_files(folder: &Path, whole: &str) -> Vec<(&'static str, String)> {
     let is_earlier = std::fs::read(folder.join("domain.pddl")).is_ok_and(|text| text == whole.as_bytes());
     match split(whole).filter(|_| !is_earlier) {

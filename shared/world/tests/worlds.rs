@@ -3,10 +3,10 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 use lamma_pddl::Name;
-use lamma_world::internal::{
-    Deliveries, Disconnected, idle, parse_map, positions, read_map_text, team_doubts, time_unit,
+use lamma_world::{
+    Deliveries, Disconnected, Shipped, World, WorldError, idle, parse_map, positions, read_map_text,
+    team_doubts, time_unit,
 };
-use lamma_world::{Shipped, World, WorldError};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 

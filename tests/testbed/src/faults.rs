@@ -65,7 +65,7 @@ pub struct Span {
 
 impl Span {
     /// Whether it is so for this process now.
-    pub fn covers(&self, node: Node, now_us: u64) -> bool {
+    pub(crate) fn covers(&self, node: Node, now_us: u64) -> bool {
         self.node == node && (self.from_us..self.until_us).contains(&now_us)
     }
 }
@@ -81,7 +81,7 @@ impl FaultPlan {
 
     /// A plan for a team of `robots`. Each kind of fault is absent in a share of the runs, so that the others are seen
     /// alone too.
-    pub fn draw(rng: &mut Rng, robots: usize) -> Self {
+    pub(crate) fn draw(rng: &mut Rng, robots: usize) -> Self {
         let mut sometimes = |p: f64| if rng.chance(p) { 1.0 } else { 0.0 };
         let (lossy, doubling, corrupting, slow) =
             (sometimes(0.6), sometimes(0.5), sometimes(0.3), sometimes(0.6));
@@ -143,18 +143,18 @@ impl FaultPlan {
     }
 
     /// Whether the process stands still, and until when.
-    pub fn paused_until_us(&self, node: Node, now_us: u64) -> Option<u64> {
+    pub(crate) fn paused_until_us(&self, node: Node, now_us: u64) -> Option<u64> {
         self.pauses.iter().filter(|span| span.covers(node, now_us)).map(|span| span.until_us).max()
     }
 
     /// Whether something happens to the process itself.
-    pub fn hit(&self, node: Node) -> bool {
+    pub(crate) fn hit(&self, node: Node) -> bool {
         let spans = self.pauses.iter().chain(&self.cuts).map(|span| span.node);
         spans.chain(self.kills.iter().map(|kill| kill.node)).any(|hit| hit == node)
     }
 
     /// Whether nothing passes between the two.
-    pub fn cuts(&self, one: Node, other: Node, now_us: u64) -> bool {
+    pub(crate) fn cuts(&self, one: Node, other: Node, now_us: u64) -> bool {
         self.cuts.iter().any(|span| span.covers(one, now_us) || span.covers(other, now_us))
     }
 }

@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_coordinator::written::{NotWritten, WriteInput};
-use lamma_coordinator::{Author, Understanding, Understood, Work, WorkDone};
 use lamma_lm::Script;
+use lamma_machine::baselines::written::{NotWritten, WriteInput};
+use lamma_machine::language::author::Author;
+use lamma_machine::language::interpreted::Interpreted;
+use lamma_machine::machine::work::{Done, Work};
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::Countdown;
-use lamma_planner::internal::VirtualClock;
-use lamma_protocol::message::PlanResult;
+use lamma_planner::{Countdown, VirtualClock};
+use lamma_planning::mission::understand::{MissionSpec, Understood};
+use lamma_protocol::message::{Answer, Call};
 use lamma_robot::{RobotDone, RobotJob};
 
 /// What a search is charged for the work between two looks at the clock. More makes schedules quicker, and searches weaker.
@@ -33,7 +35,7 @@ pub(crate) fn with_effort<T>(work: impl FnOnce() -> T) -> (T, Duration) {
 /// The robots' bids, by call, for one scenario.
 #[derive(Default)]
 pub struct PlanCache {
-    packages: BTreeMap<(usize, String), PlanResult>,
+    packages: BTreeMap<(usize, Call), Answer>,
 }
 
 impl PlanCache {
@@ -44,24 +46,29 @@ impl PlanCache {
 
     /// A robot plans.
     pub(crate) fn package(&mut self, robot: usize, job: &RobotJob) -> RobotDone {
-        let key = (robot, job.package.problem.clone());
-        let result =
-            self.packages.entry(key).or_insert_with(|| job.clone().run(&AtomicBool::new(false)).result);
-        RobotDone { id: job.package.id, result: result.clone(), elapsed_us: 0 }
+        let key = (robot, job.package.call.clone());
+        let answer =
+            self.packages.entry(key).or_insert_with(|| job.clone().run(&AtomicBool::new(false)).answer);
+        RobotDone { id: job.package.id, answer: answer.clone(), elapsed_us: 0 }
     }
 }
 
 /// The coordinator works something out. Its language model says what was meant.
-pub(crate) fn work(work: Work, meant: &Understanding) -> WorkDone {
+pub(crate) fn work(work: Work, meant: &MissionSpec) -> Done {
     work.run(&mut Knowing(meant), &AtomicBool::new(false))
 }
 
 /// A language model that knows what is meant, and writes no plans.
-struct Knowing<'a>(&'a Understanding);
+struct Knowing<'a>(&'a MissionSpec);
 
 impl Author for Knowing<'_> {
-    fn understand(&mut self, _: std::collections::BTreeSet<GroundAtom>, _: &AtomicBool) -> Understood {
-        Understood::Yes(self.0.clone())
+    fn interpret(
+        &mut self,
+        _: std::collections::BTreeSet<GroundAtom>,
+        _: Option<&str>,
+        _: &AtomicBool,
+    ) -> Interpreted {
+        Understood::Yes(self.0.clone()).into()
     }
 
     fn write(

@@ -17,7 +17,7 @@
 //! ```
 
 pub mod bugs;
-pub mod checker;
+mod checker;
 pub mod faults;
 mod jobs;
 mod network;
@@ -30,15 +30,9 @@ pub mod standing;
 mod stimulus;
 mod tap;
 pub mod testbed;
-#[doc(hidden)]
 mod timed_run;
 mod trace;
-#[doc(hidden)]
 mod written;
 
-/// What the written scenarios in `tests/written` use. It is no interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::timed_run::{Finished, TimedRun};
-    pub use crate::written::*;
-}
+pub use timed_run::{Finished, TimedRun};
+pub use written::*;

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use lamma_protocol::internal::{Packet, Payload, decode, encode};
-use lamma_protocol::{Frame, Node, Revision, Tick, Topic};
+use lamma_protocol::codec::{decode, encode};
+use lamma_protocol::{Envelope, Frame, Message, Node, Revision, Tick, Topic};
 
 use crate::faults::FaultPlan;
 use crate::rng::Rng;
@@ -11,12 +11,12 @@ use crate::rng::Rng;
 /// What travels. Copies share it.
 #[derive(Clone)]
 pub(crate) enum Content {
-    Message(Topic, Rc<Packet>),
+    Message(Topic, Rc<Envelope>),
     Frame(Rc<[u64]>),
 }
 
 impl Content {
-    pub fn topic(&self) -> Topic {
+    pub(crate) fn topic(&self) -> Topic {
         match self {
             Content::Message(topic, _) => *topic,
             Content::Frame(_) => Topic::Frame,
@@ -27,10 +27,10 @@ impl Content {
 impl std::fmt::Display for Content {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Content::Message(topic, packet) => {
-                let Revision { incarnation, number } = packet.revision;
-                let text = match &packet.payload {
-                    Payload::Outcome(outcome) => format!("{} {:?}", outcome.phase, outcome.result),
+            Content::Message(topic, envelope) => {
+                let Revision { incarnation, number } = envelope.revision;
+                let text = match &envelope.message {
+                    Message::Outcome(outcome) => format!("{} {:?}", outcome.phase, outcome.result),
                     message => format!("{message:?}"),
                 };
                 let end = text.char_indices().nth(240).map_or(text.len(), |(at, _)| at);
@@ -71,8 +71,8 @@ pub(crate) fn arrivals(faults: &FaultPlan, rng: &mut Rng, (from, to): (Node, Nod
 /// Turns a bit over, and tells whether the reader notices.
 pub(crate) fn corruption_is_noticed(content: &Content, rng: &mut Rng) -> bool {
     match content {
-        Content::Message(topic, packet) => {
-            let Ok(mut bytes) = encode(packet) else { return true };
+        Content::Message(topic, envelope) => {
+            let Ok(mut bytes) = encode(envelope) else { return true };
             let at = rng.range(0, bytes.len() as u64) as usize;
             bytes[at] ^= 1 << rng.range(0, 8);
             decode(*topic, &bytes).is_err()

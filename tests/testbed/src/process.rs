@@ -1,8 +1,7 @@
 //! A process of the testbed: a machine that may be dead, and what outlives it.
 
-use lamma_protocol::internal::Output;
 use lamma_protocol::journal::{self, Contents, Damage, Head, JOURNAL_VERSION};
-use lamma_protocol::{Machine, Revision, Tick};
+use lamma_protocol::{Machine, Output, Revision, Tick};
 
 /// See the module.
 pub(crate) struct Process<M> {
@@ -26,7 +25,7 @@ impl<M: Machine> Process<M> {
     }
 
     /// It dies.
-    pub fn die(&mut self) {
+    pub(crate) fn die(&mut self) {
         (self.machine, self.timer) = (None, None);
     }
 
@@ -36,16 +35,16 @@ impl<M: Machine> Process<M> {
         self.machine = Some(machine);
     }
 
-    pub fn next_revision(&mut self) -> Revision {
+    pub(crate) fn next_revision(&mut self) -> Revision {
         self.revision = self.revision.next();
         self.revision
     }
 
     /// Everything that the machine wants now.
-    pub fn wishes(&mut self) -> Wishes<M::Job> {
+    pub(crate) fn wishes(&mut self) -> Wishes<M::Job> {
         let mut wishes = Wishes { records: Vec::new(), others: Vec::new() };
         let Some(machine) = &mut self.machine else { return wishes };
-        while let Some(output) = machine.poll_typed() {
+        while let Some(output) = machine.poll_output() {
             match output {
                 Output::Persist(record) => wishes.records.push(record),
                 output => wishes.others.push(output),
@@ -84,7 +83,7 @@ impl Disk {
     }
 
     /// The writer is killed on the way: `share` of it arrives, but never all.
-    pub fn tear(&mut self, records: Vec<String>, share: f64) {
+    pub(crate) fn tear(&mut self, records: Vec<String>, share: f64) {
         let (text, _) = self.encode(records);
         let part = (text.len() as f64 * share) as usize;
         self.bytes.extend(&text.as_bytes()[..part.min(text.len().saturating_sub(1))]);

@@ -6,20 +6,21 @@ mod turning;
 
 use std::sync::Arc;
 
-use lamma_coordinator::{
-    AllocationRule, Coordinator, CoordinatorConfig, GoalGroup, GoalItem, Member, Method, Mission, Options,
-    Patience, ScoreGoal, Subgoal, Team, Understanding,
-};
+use lamma_machine::fleet::patience::Patience;
+use lamma_machine::machine::{Coordinator, CoordinatorConfig, Options};
 use lamma_pddl::ast::{Condition, Domain, Effect, Init, Problem, TypedName};
-use lamma_pddl::internal::Hidden;
-use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_ground_atom, parse_problem};
+use lamma_pddl::{Hidden, Name, Source, parse_condition, parse_domain, parse_ground_atom, parse_problem};
 use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
 use lamma_planner::{GroundAct, MakespanLimits};
+use lamma_planning::mission::Mission;
+use lamma_planning::mission::method::Method;
+use lamma_planning::mission::understand::{GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal};
+use lamma_planning::plan::allocation::AllocationRule;
+use lamma_planning::team::{Member, Team};
 use lamma_protocol::{AgentId, Tick};
 use lamma_robot::{Robot, RobotConfig};
-use lamma_simulator::internal::{Simulator, TimedFaults, with_hidden};
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
-use lamma_world::internal::traffic_texts;
+use lamma_simulator::{AgentSpec, Arbiter, Simulator, TimedFaults, WorldConfig, WorldOptions};
+use lamma_world::traffic_texts;
 
 use crate::bugs::Bug;
 
@@ -43,7 +44,7 @@ pub struct Scenario {
     time_limit_ms: u64,
     /// What the team does not know at the start.
     hidden: Hidden,
-    understanding: Understanding,
+    understanding: MissionSpec,
     interpreter: Interpreter,
     goal: GroundCondition,
     /// What never holds if the order that was asked for is kept.
@@ -288,7 +289,8 @@ impl Scenario {
             items: vec![GoalItem { text: (*text).into(), condition: condition(goal) }],
             joint: condition(goal),
         };
-        let understanding = Understanding {
+        let understanding = MissionSpec {
+            extent: Default::default(),
             subgoals: subgoals
                 .iter()
                 .enumerate()
@@ -346,7 +348,7 @@ impl Scenario {
             true => Simulator::halting(arbiter, TimedFaults::default()),
             false => Simulator::unsequenced(arbiter),
         };
-        Arbiter::with_options(self.world(bug), with_hidden(WorldOptions::default(), self.hidden.clone()))
+        Arbiter::with_options(self.world(bug), WorldOptions::default().with_hidden(self.hidden.clone()))
             .and_then(|new| new.replay(records.iter().map(String::as_str)))
             .map(sequenced)
             .map_err(|e| e.to_string())
@@ -378,8 +380,7 @@ impl Scenario {
 
     /// The coordinator, restored from these records of its journal.
     pub(crate) fn coordinator(&self, bug: Option<Bug>, records: &[String], now: Tick) -> Coordinator {
-        let mut options = Options::default();
-        options.improve = self.improves;
+        let options = Options { improve: self.improves, ..Options::default() };
         Coordinator::resume(self.config(bug), records.iter().map(String::as_str), now)
             .expect("the team makes sense")
             .with_options(options)
@@ -416,7 +417,7 @@ impl Scenario {
     }
 
     /// What the team is to do.
-    pub(crate) fn understanding(&self) -> &Understanding {
+    pub(crate) fn understanding(&self) -> &MissionSpec {
         &self.understanding
     }
 

@@ -2,10 +2,9 @@
 
 use std::rc::Rc;
 
-use lamma_coordinator::standing::StandingDone;
-use lamma_protocol::internal::Input;
-use lamma_protocol::{Frame, JobId, Machine, Tick};
+use lamma_protocol::{Frame, Input, JobId, Machine, Tick};
 use lamma_robot::executor::LinkedDone;
+use lamma_standing::StandingDone;
 
 use crate::network::Content;
 
@@ -20,12 +19,12 @@ pub(crate) enum Stimulus {
 pub(crate) fn feed<M: Machine>(machine: &mut M, now: Tick, stimulus: Stimulus) {
     match stimulus {
         Stimulus::Bus(Content::Message(topic, packet)) => {
-            machine.handle_typed(now, Input::Message(topic, Rc::unwrap_or_clone(packet)))
+            machine.handle(now, Input::Message(topic, Rc::unwrap_or_clone(packet)))
         }
         Stimulus::Bus(Content::Frame(words)) => {
-            Frame::new(&words).into_iter().for_each(|frame| machine.handle_typed(now, Input::Frame(frame)))
+            Frame::new(&words).into_iter().for_each(|frame| machine.handle(now, Input::Frame(frame)))
         }
-        Stimulus::Timeout => machine.handle_typed(now, Input::Timeout),
+        Stimulus::Timeout => machine.handle(now, Input::Timeout),
         Stimulus::Team(..) | Stimulus::Robot(..) => {}
     }
 }

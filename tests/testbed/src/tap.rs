@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::{Directive, Order, ScheduledStep, ScheduledSteps};
-use lamma_protocol::{AgentId, Epoch};
-use lamma_simulator::internal::Simulator;
+use lamma_protocol::message::{Directive, Order};
+use lamma_protocol::{AgentId, Epoch, ScheduledStep, ScheduledSteps};
+use lamma_simulator::Simulator;
 
 #[derive(Default)]
 pub(crate) struct ScheduleTap {
@@ -14,7 +14,7 @@ pub(crate) struct ScheduleTap {
 }
 
 impl ScheduleTap {
-    pub fn note(&mut self, agent: AgentId, directive: &Directive) {
+    pub(crate) fn note(&mut self, agent: AgentId, directive: &Directive) {
         if let Order::Execute(steps) = &directive.order
             && !self.written.contains_key(&directive.epoch)
         {
@@ -24,11 +24,11 @@ impl ScheduleTap {
     }
 
     /// The coordinator has published all its outputs, unless it has died on the way.
-    pub fn flush(&mut self, is_alive: bool) {
+    pub(crate) fn flush(&mut self, is_alive: bool) {
         self.written.extend(std::mem::take(&mut self.pending).into_iter().filter(|_| is_alive));
     }
 
-    pub fn supply(&self, sequencer: &mut Simulator) {
+    pub(crate) fn supply(&self, sequencer: &mut Simulator) {
         if let Some(schedule) = sequencer.missing_schedule().and_then(|epoch| self.written.get(&epoch)) {
             sequencer.set_schedule(schedule.clone());
         }

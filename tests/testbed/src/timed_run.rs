@@ -5,20 +5,28 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lamma_coordinator::internal::OwnAllocator;
-use lamma_coordinator::result::FullResult;
-use lamma_coordinator::{
-    AllocationRule, Coordinator, CoordinatorConfig, Method, Mission, Options, Patience, Responsive, Team,
-    Understanding, WorkDone,
-};
+use lamma_machine::fleet::patience::Patience;
+use lamma_machine::machine::work::Done;
+use lamma_machine::machine::{Coordinator, CoordinatorConfig, Options};
 use lamma_planner::MakespanLimits;
-use lamma_protocol::internal::{Entry, Input, Output, Packet, Payload};
+use lamma_planning::mission::method::Method;
+use lamma_planning::mission::result::RunResult;
+use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::mission::{Mission, Subjects};
+use lamma_planning::plan::allocation::AllocationRule;
+use lamma_planning::plan::own_methods::OwnAllocator;
+use lamma_planning::team::Team;
 use lamma_protocol::liveness::Liveness;
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, JobId, Machine, Node, Revision, Tick, Topic};
+use lamma_protocol::{
+    AgentId, Envelope, Input, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
+};
 use lamma_robot::{Robot, RobotDone};
-use lamma_simulator::internal::{OneOffFault, Outage, Simulator, SlowSpell, StepFault, TimedFaults};
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
+use lamma_simulator::{
+    AgentSpec, Arbiter, OneOffFault, Outage, Simulator, SlowSpell, StepFault, TimedFaults, WorldConfig,
+    WorldOptions,
+};
 use lamma_world::World;
 
 use crate::jobs::{PlanCache, virtual_clock, work};
@@ -56,7 +64,7 @@ pub struct TimedRun {
 
 /// What has come of a run.
 pub struct Finished {
-    pub result: FullResult,
+    pub result: RunResult,
     /// The simulator's event log, as it follows from its journal.
     pub log: Vec<Entry>,
     /// How many records the coordinator and the simulator have journalled.
@@ -156,11 +164,11 @@ impl TimedRun {
         Simulator::continuing(arbiter.with_batched_frames(), faults)
     }
 
-    fn understanding(&self) -> Understanding {
-        Understanding::of_parts_in(&self.world.task.goal, &self.world.task.domain)
+    fn understanding(&self) -> MissionSpec {
+        MissionSpec::of_parts(&self.world.task.goal, &Subjects::of(&self.world.task.domain))
     }
 
-    fn coordinator(&self, journal: &[String], now: Tick) -> Responsive {
+    fn coordinator(&self, journal: &[String], now: Tick) -> Coordinator {
         let config = CoordinatorConfig {
             team: Arc::new(Team::of_world(&self.world.task)),
             mission: Mission::Divide(Some(self.understanding())),
@@ -175,29 +183,31 @@ impl TimedRun {
             step_ms: 0,
             patience: Patience::default(),
         };
-        let mut options = Options::default();
-        options.improve = false;
-        options.is_sequenced = true;
-        options.has_failure_rate = !self.failures.is_empty();
+        let options = Options {
+            improve: false,
+            is_sequenced: true,
+            has_failure_rate: !self.failures.is_empty(),
+            ..Options::default()
+        };
         let coordinator = Coordinator::resume(config, journal.iter().map(String::as_str), now)
             .expect("the team makes sense")
             .with_options(options)
             .with_allocator(self.allocator.clone())
             .with_arrivals(self.arrivals.iter().copied().map(Time::from_units).collect());
-        Responsive(coordinator.with_timing(self.world.timing.clone()))
+        coordinator.with_timing(self.world.timing.clone())
     }
 }
 
 enum Event {
     Stimulus(Stimulus),
     /// With the incarnation of the coordinator that asked for it.
-    Worked(u32, JobId, Box<WorkDone>),
+    Worked(u32, JobId, Box<Done>),
     Planned(JobId, RobotDone),
 }
 
 struct Bed<'a> {
     run: &'a TimedRun,
-    coordinator: Process<Responsive>,
+    coordinator: Process<Coordinator>,
     simulator: Process<Simulator>,
     robots: Vec<Process<Robot>>,
     journals: BTreeMap<Node, Vec<String>>,
@@ -223,7 +233,7 @@ impl Bed<'_> {
         self.agenda.insert((self.now.after_us(us), self.events), (node, event));
     }
 
-    fn run_to_end(&mut self) -> FullResult {
+    fn run_to_end(&mut self) -> RunResult {
         loop {
             let ((at, _), (node, event)) = self.agenda.pop_first().expect("the coordinator has a timer");
             self.now = at;
@@ -232,7 +242,7 @@ impl Bed<'_> {
                 Node::Simulator => self.deliver_to_simulator(event),
                 Node::Robot(agent) => self.deliver_to_robot(agent, event),
             }
-            if let Some(result) = self.coordinator.machine.as_ref().and_then(|it| it.0.result()) {
+            if let Some(result) = self.coordinator.machine.as_ref().and_then(Coordinator::result) {
                 return serde_json::from_str(result).expect("the result is JSON");
             }
         }
@@ -284,8 +294,8 @@ impl Bed<'_> {
         self.robots[agent.index()].die();
         self.liveness.dead.extend([agent]);
         let revision = Revision { incarnation: 0, number: self.events + 1 };
-        let packet = Packet { revision, payload: Payload::Liveness(self.liveness.clone()) };
-        self.broadcast(Content::Message(Topic::Command, Rc::new(packet)));
+        let envelope = Envelope { revision, message: Message::Liveness(self.liveness.clone()) };
+        self.broadcast(Content::Message(Topic::Command, Rc::new(envelope)));
     }
 
     fn deliver_to_robot(&mut self, agent: AgentId, event: Event) {
@@ -322,12 +332,12 @@ impl Bed<'_> {
         let mut jobs = Vec::new();
         for output in wishes.others {
             match output {
-                Output::Publish(topic, payload) => {
-                    if let Payload::Directive(agent, directive) = &payload {
+                Output::Publish(topic, message) => {
+                    if let Message::Directive(agent, directive) = &message {
                         self.schedules.note(*agent, directive);
                     }
                     let revision = process(self).next_revision();
-                    self.broadcast(Content::Message(topic, Rc::new(Packet { revision, payload })));
+                    self.broadcast(Content::Message(topic, Rc::new(Envelope { revision, message })));
                 }
                 Output::PublishFrame(words) => self.broadcast(Content::Frame(words.into())),
                 Output::Spawn(id, job) => jobs.push((id, job)),
@@ -361,7 +371,7 @@ impl Bed<'_> {
 
 /// False if the process is dead.
 fn answer<M: Machine>(process: &mut Process<M>, now: Tick, job: JobId, done: M::Done) -> bool {
-    process.machine.as_mut().map(|machine| machine.handle_typed(now, Input::Done(job, done))).is_some()
+    process.machine.as_mut().map(|machine| machine.handle(now, Input::Done(job, done))).is_some()
 }
 
 /// False if the process is dead, or the stimulus is a timeout that an earlier one has replaced.

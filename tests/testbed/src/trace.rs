@@ -18,7 +18,7 @@ impl Default for Trace {
 
 impl Trace {
     /// A machine is given something: what, is told by `kind` and its place in what the sender said.
-    pub fn input(&mut self, now: Tick, node: Node, kind: u64, revision: Revision) {
+    pub(crate) fn input(&mut self, now: Tick, node: Node, kind: u64, revision: Revision) {
         self.inputs += 1;
         let node = match node {
             Node::Supervisor => 0,
@@ -32,13 +32,13 @@ impl Trace {
     }
 
     /// Adds a line for a person.
-    pub fn tell(&mut self, now: Tick, node: Node, what: impl FnOnce() -> String) {
+    pub(crate) fn tell(&mut self, now: Tick, node: Node, what: impl FnOnce() -> String) {
         if let Some(story) = &mut self.story {
             story.push(format!("{:>9.1} ms  {node}: {}", now.0 as f64 / 1e3, what()));
         }
     }
 
-    pub fn word(&mut self, word: u64) {
+    pub(crate) fn word(&mut self, word: u64) {
         self.hash = (self.hash ^ word).wrapping_mul(0x0000_0100_0000_01b3).rotate_left(17);
     }
 

@@ -5,7 +5,7 @@
 
 mod imports;
 mod listings;
-mod released_forms;
+mod releases;
 mod signatures;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -102,7 +102,6 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "lamma-lm",
         ],
     ),
-    ("lamma-coordinator", &["lamma-bidding", "lamma-machine", "lamma-planning", "lamma-standing"]),
 ];
 
 /// Crates whose code must behave the same in every process: no clock, thread, hash order or I/O.
@@ -131,7 +130,6 @@ const TOP: &[&str] = &["agents", "coordinator", "shared", "domains", "tests", "d
 /// Parts of a machine's crate that run as jobs, beside the machine. Only they may watch a search's time limit.
 const JOBS: &[&str] = &[
     "coordinator/planning/src/auction/",
-    "coordinator/machine/src/compat/",
     "coordinator/planning/src/operations/",
     "coordinator/planning/src/optimise/",
     "coordinator/planning/src/plan/time_limit.rs",
@@ -312,7 +310,7 @@ fn no_files_or_folders_import_each_other_in_a_circle() {
 }
 
 #[test]
-fn living_code_imports_neither_compat_nor_the_household() {
+fn the_state_machines_do_not_import_the_household() {
     for (file, text) in ["coordinator/machine/src", "coordinator/standing/src"].into_iter().flat_map(sources)
     {
         let (place, code) = (file.trim_start_matches("coordinator/machine/src/"), code(&text));
@@ -323,17 +321,11 @@ fn living_code_imports_neither_compat_nor_the_household() {
             continue;
         }
         assert!(!code.contains("crate::{"), "{file}: import from one module at a time");
-        assert!(place.starts_with("compat/") || !names("compat"), "{file} imports compat");
         let knows_household = names("crate::household")
             || names("super::household")
             || names("lamma_machine::household")
             || names("lamma_domains");
         assert!(place.starts_with("household/") || !knows_household, "{file} imports the household");
-    }
-    // Other crates are warned of compat, since it is deprecated, and a warning fails the lints.
-    for (file, text) in TOP.iter().flat_map(|top| sources(top)).filter(|(file, _)| file.contains("/src/")) {
-        let may = file.starts_with("coordinator/machine/src/compat/") || file == "coordinator/src/lib.rs";
-        assert!(may || !code(&text).contains("allow(deprecated"), "{file} uses what is deprecated");
     }
 }
 

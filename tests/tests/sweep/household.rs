@@ -1,26 +1,30 @@
 //! A household's team in one thread, with nothing going wrong: what a run reports, and the simulator's own world after
 //! it. The machines are the very ones that run as processes.
 
-use std::any::Any;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_coordinator::decompose::{Instruction, decompose};
-use lamma_coordinator::house::{team, travel};
-use lamma_coordinator::result::RunResult;
-use lamma_coordinator::shorten::household_limits;
-use lamma_coordinator::written::{NotWritten, WriteInput};
-use lamma_coordinator::{
-    AllocationRule, Author, Coordinator, CoordinatorConfig, Method, Mission, Patience, Responsive, Understood,
-};
 use lamma_domains::world::WorldSetup;
 use lamma_lm::{Offline, Script};
+use lamma_machine::baselines::written::{NotWritten, WriteInput};
+use lamma_machine::fleet::patience::Patience;
+use lamma_machine::household::decompose::interpret_in_household;
+use lamma_machine::household::team::{household_limits, team, travel};
+use lamma_machine::language::author::Author;
+use lamma_machine::language::interpreted::Interpreted;
+use lamma_machine::machine::work::Done;
+use lamma_machine::machine::{Coordinator, CoordinatorConfig};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
+use lamma_planning::mission::Mission;
+use lamma_planning::mission::instruction::Instruction;
+use lamma_planning::mission::method::Method;
+use lamma_planning::mission::result::RunResult;
+use lamma_planning::plan::allocation::AllocationRule;
 use lamma_protocol::{
     AgentId, Envelope, Frame, Input, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
 };
@@ -59,8 +63,13 @@ impl<'a> Reader<'a> {
 }
 
 impl Author for Reader<'_> {
-    fn understand(&mut self, facts: BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Understood {
-        decompose(self.model, self.setup, &facts, &self.instruction, cancel)
+    fn interpret(
+        &mut self,
+        facts: BTreeSet<GroundAtom>,
+        _: Option<&str>,
+        cancel: &AtomicBool,
+    ) -> Interpreted {
+        interpret_in_household(self.model, self.setup, &facts, &self.instruction, false, cancel)
     }
 
     fn write(
@@ -73,32 +82,12 @@ impl Author for Reader<'_> {
     }
 }
 
-/// A way to drive the coordinator.
-pub trait Driver: Machine<Done: 'static> {
-    fn of(coordinator: Coordinator) -> Self;
-    fn coordinator(&self) -> &Coordinator;
-    fn work(job: Self::Job, reader: &mut Reader<'_>) -> Self::Done;
-}
-
-impl Driver for Responsive {
-    fn of(coordinator: Coordinator) -> Self {
-        Responsive(coordinator)
-    }
-
-    fn coordinator(&self) -> &Coordinator {
-        &self.0
-    }
-
-    fn work(job: Self::Job, reader: &mut Reader<'_>) -> Self::Done {
-        job.run(reader, &AtomicBool::new(false))
-    }
-}
-
+#[expect(clippy::large_enum_variant, reason = "nearly all are messages")]
 enum Given {
     Message(Topic, Envelope),
     Frame(Rc<[u64]>),
     Planned(JobId, RobotDone),
-    Thought(JobId, Box<dyn Any>),
+    Thought(JobId, Box<Done>),
     Timeout,
 }
 
@@ -123,9 +112,9 @@ impl<M: Machine> Part<M> {
     }
 }
 
-struct House<'a, D> {
+struct House<'a> {
     reader: Reader<'a>,
-    coordinator: Part<D>,
+    coordinator: Part<Coordinator>,
     arbiter: Part<Arbiter>,
     robots: Vec<Part<Robot>>,
     queue: VecDeque<(Node, Given)>,
@@ -133,10 +122,10 @@ struct House<'a, D> {
 }
 
 /// Carries an instruction out; an error says what went wrong with the run itself.
-pub fn run<D: Driver>(reader: Reader<'_>) -> Result<Ended, String> {
+pub fn run(reader: Reader<'_>) -> Result<Ended, String> {
     let setup = reader.setup;
     let team = Arc::new(team(setup));
-    let robot = |(index, member): (usize, &lamma_coordinator::Member)| {
+    let robot = |(index, member): (usize, &lamma_planning::team::Member)| {
         Part::new(Robot::new(RobotConfig {
             id: AgentId(index as u16),
             pid: index as u32,
@@ -176,7 +165,7 @@ pub fn run<D: Driver>(reader: Reader<'_>) -> Result<Ended, String> {
     })?;
     let mut house = House {
         reader,
-        coordinator: Part::new(D::of(coordinator)),
+        coordinator: Part::new(coordinator),
         arbiter: Part::new(arbiter.map_err(|e| e.to_string())?),
         robots,
         queue: VecDeque::new(),
@@ -185,7 +174,7 @@ pub fn run<D: Driver>(reader: Reader<'_>) -> Result<Ended, String> {
     house.carry_out()
 }
 
-impl<D: Driver> House<'_, D> {
+impl House<'_> {
     fn carry_out(&mut self) -> Result<Ended, String> {
         let nodes = Topic::nodes(self.robots.len() as u16);
         nodes.iter().for_each(|&node| self.hear_out(node));
@@ -194,7 +183,7 @@ impl<D: Driver> House<'_, D> {
                 self.hand(node, given);
                 self.hear_out(node);
             }
-            if let Some(json) = self.coordinator.machine.coordinator().result() {
+            if let Some(json) = self.coordinator.machine.result() {
                 let report = serde_json::from_str(json).map_err(|e| e.to_string())?;
                 return Ok(Ended { report, world: self.arbiter.machine.state().clone() });
             }
@@ -224,7 +213,7 @@ impl<D: Driver> House<'_, D> {
             Node::Supervisor => {}
             Node::Simulator => feed(&mut self.arbiter, now, given, |_| None),
             Node::Coordinator => feed(&mut self.coordinator, now, given, |given| match given {
-                Given::Thought(job, done) => Some((job, *done.downcast().ok()?)),
+                Given::Thought(job, done) => Some((job, *done)),
                 _ => None,
             }),
             Node::Robot(agent) => feed(&mut self.robots[agent.index()], now, given, |given| match given {
@@ -248,7 +237,7 @@ impl<D: Driver> House<'_, D> {
                 for output in self.coordinator.outputs() {
                     match output {
                         Output::Spawn(id, job) => {
-                            let done = Box::new(D::work(job, &mut self.reader));
+                            let done = Box::new(job.run(&mut self.reader, &AtomicBool::new(false)));
                             self.queue.push_back((node, Given::Thought(id, done)));
                         }
                         output => self.say(node, output),

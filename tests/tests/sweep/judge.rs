@@ -5,15 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::result::{OutcomeKind, RunResult};
-use lamma_coordinator::{Author, Understood};
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 use lamma_domains::robots::{Member, catalogue};
 use lamma_domains::seed::Seed;
 use lamma_domains::tasks::Task;
 use lamma_domains::{condition, generate, scene, tasks};
 use lamma_lm::Offline;
+use lamma_machine::language::author::Author;
 use lamma_planner::interpreter::{Interpreter, WorldState};
+use lamma_planning::mission::result::{OutcomeKind, RunResult};
+use lamma_planning::mission::understand::Understood;
 use serde_json::json;
 
 use super::household::{Reader, run};
@@ -152,7 +153,7 @@ pub fn judge(task: &Task, model: &mut Offline) -> Verdict {
         Ok(world) => world,
         Err(why) => return Verdict::Told(format!("no such task: {why}")),
     };
-    let ended = match run::<lamma_coordinator::Responsive>(Reader::new(model, &setup, &task.instruction)) {
+    let ended = match run(Reader::new(model, &setup, &task.instruction)) {
         Ok(ended) => ended,
         Err(why) => return Verdict::Broken(why),
     };
@@ -169,7 +170,8 @@ pub fn judge(task: &Task, model: &mut Offline) -> Verdict {
     // Read again, not taken from the report.
     let start = setup.facts().cloned().collect();
     let mut again = Reader::new(model, &setup, &task.instruction);
-    let Understood::Yes(understood) = again.understand(start, &AtomicBool::new(false)) else {
+    let Understood::Yes(understood) = again.interpret(start, None, &AtomicBool::new(false)).into_understood()
+    else {
         return Verdict::False("it acted on what it does not understand".into());
     };
     let undone = understood.goal.groups.iter().find(|group| !holds(&ended.world, &group.joint));

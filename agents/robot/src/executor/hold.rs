@@ -3,7 +3,7 @@
 //! The robot's `Link` feeds in each frame (a published version of the world state) and the executor's
 //! messages. The link then sends the `hold` or `proceed` that is due, and reports `state` to the arbiter.
 
-use lamma_protocol::internal::Hold;
+use lamma_protocol::Hold;
 
 use super::wire::ToExecutor;
 
@@ -33,7 +33,7 @@ impl Holding {
     /// Takes from a frame whether a hold `is_wanted`, and the state of the hold that the frame `shows`. If
     /// the team `is_under_way` at the first frame, an earlier process of this robot may have held the
     /// executor, and died before the arbiter heard of it.
-    pub fn see(&mut self, is_wanted: bool, shows: Option<&Hold>, is_under_way: bool) {
+    pub(crate) fn see(&mut self, is_wanted: bool, shows: Option<&Hold>, is_under_way: bool) {
         if self.is_wanted.replace(is_wanted).is_none() {
             self.state = shows.cloned();
             self.was_ever_held = is_under_way;
@@ -51,14 +51,14 @@ impl Holding {
     }
 
     /// The executor has spoken without offering `hold`, so no answer will come.
-    pub fn note_no_offer(&mut self) {
+    pub(crate) fn note_no_offer(&mut self) {
         if matches!(self.state, Some(Hold::Asked | Hold::Held)) {
             self.state = None;
         }
     }
 
     /// The message that is due to an executor which `offers` holding or does not.
-    pub fn next_message(&mut self, offers: bool) -> Option<ToExecutor> {
+    pub(crate) fn next_message(&mut self, offers: bool) -> Option<ToExecutor> {
         match (self.is_wanted?, offers) {
             (true, true) if self.sent != Sent::Hold => {
                 self.sent = Sent::Hold;

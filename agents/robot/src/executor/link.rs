@@ -13,9 +13,9 @@ use std::collections::VecDeque;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::internal::{Entry, Hold, MAX_AHEAD, Readiness};
+use lamma_protocol::record::Entry;
 use lamma_protocol::status::{Attempt, Session};
-use lamma_protocol::{AgentId, Frame, Tick};
+use lamma_protocol::{AgentId, Frame, Hold, MAX_AHEAD, Readiness, Tick};
 
 use super::hold::Holding;
 use super::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor, VERSION};
@@ -142,22 +142,22 @@ impl Link {
         }
     }
 
-    pub fn watch(&mut self, predicates: Vec<String>) {
+    pub(crate) fn watch(&mut self, predicates: Vec<String>) {
         self.watches = predicates;
         self.survey = Survey::Awaited;
     }
 
-    pub fn is_watching(&self) -> bool {
+    pub(crate) fn is_watching(&self) -> bool {
         !self.watches.is_empty()
     }
 
     /// Whether the world state may still be wrong about the robot, which therefore must not join yet.
-    pub fn is_surveying(&self) -> bool {
+    pub(crate) fn is_surveying(&self) -> bool {
         self.survey != Survey::Complete && self.broken.is_none()
     }
 
     /// True at the moment at which the arbiter has all that the survey has found.
-    pub fn completes_survey(&mut self) -> bool {
+    pub(crate) fn completes_survey(&mut self) -> bool {
         let is_shown = self.observations.is_empty()
             && self.new_readiness().is_none()
             && !self.open.iter().any(Open::has_ended);
@@ -177,13 +177,13 @@ impl Link {
     }
 
     /// Whether a step could be started now.
-    pub fn is_free(&self) -> bool {
+    pub(crate) fn is_free(&self) -> bool {
         self.open.is_empty() && self.has_room() && self.broken.is_none()
     }
 
     /// The last open attempt, if a further step may be requested behind it. Without look-ahead, that needs
     /// `with_end`, and the attempt must have ended.
-    pub fn attempt_to_follow(&self, with_end: bool) -> Option<&Attempt> {
+    pub(crate) fn attempt_to_follow(&self, with_end: bool) -> Option<&Attempt> {
         let looks_ahead = with_end || self.connection.as_ref()?.readiness.ahead > 1;
         let last = self.open.last().filter(|_| looks_ahead && self.has_room() && self.broken.is_none())?;
         Some(&last.attempt)
@@ -191,7 +191,7 @@ impl Link {
 
     /// Whether the executor's next message must stay unread. The arbiter applies a report's observations
     /// before its outcome, so what follows an `end` has to wait.
-    pub fn is_congested(&self) -> bool {
+    pub(crate) fn is_congested(&self) -> bool {
         self.observations.len() >= MAX_OBSERVATIONS || self.open.first().is_some_and(Open::has_ended)
     }
 
@@ -201,33 +201,33 @@ impl Link {
     }
 
     /// The executor's readiness for steps, if the newest frame shows a different one.
-    pub fn new_readiness(&self) -> Option<Readiness> {
+    pub(crate) fn new_readiness(&self) -> Option<Readiness> {
         let readiness =
             Readiness { hold: self.holding.state.clone(), ..self.connection.as_ref()?.readiness.clone() };
         (readiness != self.shown).then_some(readiness)
     }
 
     /// Whether the newest frame shows the first open attempt as running, which is all that there is to say of it.
-    pub fn is_shown_running(&self) -> bool {
+    pub(crate) fn is_shown_running(&self) -> bool {
         self.open
             .first()
             .is_some_and(|open| open.state == AttemptState::Running && open.attempt.doubt.is_none())
     }
 
-    pub fn has_open_attempts(&self) -> bool {
+    pub(crate) fn has_open_attempts(&self) -> bool {
         !self.open.is_empty()
     }
 
     /// Asks for the frame of this version, or else for the next one.
-    pub fn want_frame(&mut self, version: Option<u64>) {
+    pub(crate) fn want_frame(&mut self, version: Option<u64>) {
         self.wanted = self.wanted.max(version.unwrap_or(self.version + 1));
     }
 
-    pub fn wants_frame(&self) -> bool {
+    pub(crate) fn wants_frame(&self) -> bool {
         self.version < self.wanted
     }
 
-    pub fn see(&mut self, now: Tick, frame: &Frame<'_>) {
+    pub(crate) fn see(&mut self, now: Tick, frame: &Frame<'_>) {
         if frame.version() <= self.version {
             return;
         }
@@ -326,7 +326,7 @@ impl Link {
     }
 
     /// Asks the executor to stop all open attempts, since the run is over.
-    pub fn leave(&mut self) {
+    pub(crate) fn leave(&mut self) {
         self.open.iter_mut().for_each(|open| open.attempt.stop = true);
         self.instruct();
     }
@@ -453,7 +453,7 @@ impl Link {
         Some(connection.heard_at.after_us((seconds * MISSED_HEARTBEATS * 1e6) as u64))
     }
 
-    pub fn timeout(&mut self, now: Tick) {
+    pub(crate) fn timeout(&mut self, now: Tick) {
         // The arbiter's message that a frame has news may be lost. Most buses bring the newest frame with the
         // timeout.
         if now >= self.seen_at.after_ms(FRESH_MS) {

@@ -10,9 +10,9 @@ pub mod wire;
 
 use std::collections::VecDeque;
 
-use lamma_protocol::internal::{Input, Interest, Output, Packet, Payload, Verdict, released_methods};
+use lamma_protocol::message::Verdict;
 use lamma_protocol::status::Session;
-use lamma_protocol::{Awaits, Machine, Repeat, Tick};
+use lamma_protocol::{Awaits, Envelope, Input, Interest, Machine, Message, Output, Repeat, Tick};
 
 use crate::machine::Robot;
 use crate::planning::{RobotDone, RobotJob};
@@ -38,7 +38,7 @@ pub struct LinkedRobot {
     robot: Robot,
     /// `None` for a simulated robot, which may share a process with real ones.
     link: Option<Link>,
-    published: Option<Payload>,
+    published: Option<Message>,
     /// `None` while the arbiter has nothing to acknowledge.
     repeat: Option<Repeat>,
     /// The report is not repeated before this time.
@@ -70,14 +70,12 @@ impl LinkedRobot {
 
     /// Lets the robot request its next step in the report that ends the previous one, which saves a round
     /// trip. Fault experiments need separate messages, to kill a robot between its steps.
-    #[doc(hidden)]
     #[must_use]
     pub fn asking_with_end(self, asks_with_end: bool) -> Self {
         LinkedRobot { asks_with_end, ..self }
     }
 
     /// Says whether another member has the same connection to the executor, and records what happens to it.
-    #[doc(hidden)]
     #[must_use]
     pub fn sharing_executor(mut self, is_shared: bool) -> Self {
         self.link.iter_mut().for_each(|link| link.shares_executor = is_shared);
@@ -87,7 +85,6 @@ impl LinkedRobot {
     /// Its executor gets the facts of these predicates that name the robot. The robot joins the team only
     /// when the executor has corrected them, so that nothing is planned or judged on the problem's initial
     /// facts alone.
-    #[doc(hidden)]
     #[must_use]
     pub fn watching(mut self, predicates: Vec<String>) -> Self {
         if let Some(link) = self.link.as_mut().filter(|_| !predicates.is_empty()) {
@@ -113,11 +110,11 @@ impl LinkedRobot {
         if link.completes_survey() {
             self.robot.report();
         }
-        while let Some(mut output) = self.robot.poll_typed() {
+        while let Some(mut output) = self.robot.poll_output() {
             match &mut output {
-                Output::Publish(_, Payload::Request(..)) => continue,
-                Output::Publish(_, Payload::Report(..)) if link.is_surveying() => continue,
-                Output::Publish(_, Payload::Report(_, report)) if link.broken.is_some() => {
+                Output::Publish(_, Message::Request(..)) => continue,
+                Output::Publish(_, Message::Report(..)) if link.is_surveying() => continue,
+                Output::Publish(_, Message::Report(_, report)) if link.broken.is_some() => {
                     report.broken.clone_from(&link.broken);
                 }
                 Output::Finish => link.leave(),
@@ -136,7 +133,7 @@ impl LinkedRobot {
         let asks_nothing = step.is_none() && report.observations.is_empty() && readiness.is_none();
         let is_idle = asks_nothing && report.attempt.is_none();
         let is_quiet = asks_nothing && link.is_shown_running();
-        let request = Payload::ExecutorReport { agent: self.robot.id(), report, step, after, readiness };
+        let request = Message::ExecutorReport { agent: self.robot.id(), report, step, after, readiness };
         let is_due = if is_idle || is_quiet {
             self.published = None;
             self.repeat = None;
@@ -159,7 +156,7 @@ impl LinkedRobot {
     }
 
     /// Whether to publish `request` now. A changed one is sent at once, and repeated until a frame shows it.
-    fn is_due(&mut self, request: &Payload, now: Tick) -> bool {
+    fn is_due(&mut self, request: &Message, now: Tick) -> bool {
         let repeat = self.repeat.get_or_insert_default();
         if self.published.as_ref() != Some(request) {
             repeat.news(now);
@@ -175,10 +172,7 @@ impl LinkedRobot {
 impl Machine for LinkedRobot {
     type Job = RobotJob;
     type Done = LinkedDone;
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, LinkedDone>) {
+    fn handle(&mut self, now: Tick, input: Input<'_, LinkedDone>) {
         let link = self.link.iter_mut();
         match input {
             Input::Done(_, LinkedDone::Link(event)) => {
@@ -190,39 +184,37 @@ impl Machine for LinkedRobot {
                     }
                 }
             }
-            Input::Done(job, LinkedDone::Planned(done)) => {
-                self.robot.handle_typed(now, Input::Done(job, done))
-            }
-            Input::Message(_, Packet { payload: Payload::Wake(_, version), .. }) => {
+            Input::Done(job, LinkedDone::Planned(done)) => self.robot.handle(now, Input::Done(job, done)),
+            Input::Message(_, Envelope { message: Message::Wake(_, version), .. }) => {
                 self.is_woken = true;
                 // There is nothing new to report before that frame.
                 return link.for_each(|link| link.want_frame(Some(version)));
             }
-            Input::Message(topic, packet) => {
+            Input::Message(topic, envelope) => {
                 // A refusal may have overwritten a wake.
-                if matches!(&packet.payload, Payload::Ack(_, ack) if matches!(ack.verdict, Verdict::Refused(_)))
+                if matches!(&envelope.message, Message::Ack(_, ack) if matches!(ack.verdict, Verdict::Refused(_)))
                 {
                     link.for_each(|link| link.want_frame(None));
                     // After a transient refusal, the step is asked for again by a repetition.
                     self.quiet_until = now;
                 }
-                self.robot.handle_typed(now, Input::Message(topic, packet));
+                self.robot.handle(now, Input::Message(topic, envelope));
             }
-            Input::PeerHint(agent) => self.robot.handle_typed(now, Input::PeerHint(agent)),
+            Input::PeerHint(agent) => self.robot.handle(now, Input::PeerHint(agent)),
             Input::Frame(frame) => {
                 link.for_each(|link| link.see(now, &frame));
-                self.robot.handle_typed(now, Input::Frame(frame));
+                self.robot.handle(now, Input::Frame(frame));
             }
             Input::Timeout => {
                 link.for_each(|link| link.timeout(now));
-                self.robot.handle_typed(now, Input::Timeout);
+                self.robot.handle(now, Input::Timeout);
             }
         }
         self.relay(now);
     }
 
-    fn poll_typed(&mut self) -> Option<Output<RobotJob>> {
-        self.outputs.pop_front().or_else(|| self.robot.poll_typed())
+    fn poll_output(&mut self) -> Option<Output<RobotJob>> {
+        self.outputs.pop_front().or_else(|| self.robot.poll_output())
     }
 
     fn poll_timeout(&self) -> Option<Tick> {

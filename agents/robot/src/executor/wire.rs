@@ -7,7 +7,6 @@ pub const VERSION: u32 = 1;
 
 /// A step in the words of the robot's own domain.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Assignment {
     /// The attempt's id.
     pub id: String,
@@ -27,7 +26,6 @@ pub struct Assignment {
 /// From the robot to its executor.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum ToExecutor {
     /// Carry out this step. Sent at most once for an id.
     Start(Assignment),
@@ -43,7 +41,6 @@ pub enum ToExecutor {
     /// Go on after [`ToExecutor::Hold`].
     Proceed,
     /// What the world state says. Only the built-in executor for vehicles gets it, before the steps of the same state.
-    #[doc(hidden)]
     Watched {
         /// The ids of the robot's open attempts.
         attempts: Vec<String>,
@@ -59,7 +56,6 @@ pub enum ToExecutor {
 /// What an executor supports beyond `start` and `end`.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Hello {
     /// The version that it speaks.
     pub version: Option<u32>,
@@ -80,7 +76,6 @@ pub struct Hello {
 /// From an executor to its robot.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum FromExecutor {
     /// The optional first message of a connection.
     Hello(Hello),
@@ -143,7 +138,6 @@ fn yes() -> bool {
 
 /// What happens on the connection to an executor.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum LinkEvent {
     /// A new connection is open.
     Connected,
@@ -156,6 +150,5 @@ pub enum LinkEvent {
     /// No connection can be made for now, for this reason.
     Unavailable(String),
     /// The executor has compared the watched facts with its robot for the first time, and has reported what differs.
-    #[doc(hidden)]
     Surveyed,
 }

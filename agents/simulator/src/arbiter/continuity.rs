@@ -8,11 +8,9 @@
 use std::collections::BTreeMap;
 
 use lamma_planner::timed::{SEPARATION, Target};
-use lamma_protocol::internal::{Awaited, Cause, Continuity, Moment, Refusal, Request, RunningStep, Setback};
-use lamma_protocol::internal::{Holdup, Waits};
-use lamma_protocol::message::Gate;
+use lamma_protocol::message::{Cause, Gate, Refusal, Request};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::{AgentId, Awaited, Continuity, Holdup, Moment, RunningStep, Setback, StepIndex, Waits};
 use serde::{Deserialize, Serialize};
 
 use super::Arbiter;

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Decimal, GroundAtom, Init};
 use lamma_planner::WorldState;
-use lamma_protocol::internal::{AddedRobot, ObjectChanges};
+use lamma_protocol::message::{AddedRobot, ObjectChanges};
 use thiserror::Error;
 
 use super::Arbiter;

@@ -8,8 +8,8 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::Change;
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::internal::{Cause, Entry, OperatorInput};
-use lamma_protocol::message::Grant;
+use lamma_protocol::message::{Cause, Grant, OperatorInput};
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Revision, StepIndex};
 

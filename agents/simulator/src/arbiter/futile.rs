@@ -4,8 +4,8 @@
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::WorldState;
 use lamma_planner::timed::{Target, Use};
+use lamma_protocol::Stage;
 use lamma_protocol::attempt::{Ending, FUTILE};
-use lamma_protocol::internal::Stage;
 
 use super::Arbiter;
 use crate::observation::Observation;

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::internal::Request;
+use lamma_protocol::message::Request;
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Tick};
 
@@ -40,14 +40,14 @@ impl HeldRequests {
     }
 
     /// As `insert`, for a request without a delay that need not be looked at before the turn of its rank.
-    pub fn insert_ranked(&mut self, agent: AgentId, held: Held, rank: u32) {
+    pub(crate) fn insert_ranked(&mut self, agent: AgentId, held: Held, rank: u32) {
         self.remove(agent);
         self.ranked.insert((rank, agent));
         self.requests.insert(agent, held);
     }
 
     /// The plan of the ranks is over.
-    pub fn forget_ranks(&mut self) {
+    pub(crate) fn forget_ranks(&mut self) {
         self.undelayed.extend(std::mem::take(&mut self.ranked).into_iter().map(|(_, agent)| agent));
     }
 
@@ -72,12 +72,12 @@ impl HeldRequests {
     }
 
     /// When the first delay is over.
-    pub fn next_due(&self) -> Option<Tick> {
+    pub(crate) fn next_due(&self) -> Option<Tick> {
         self.delays.first().map(|(due, _)| *due)
     }
 
     /// The robots whose request has no delay left, and waits for no rank after `next_rank`.
-    pub fn due_at(&self, now: Tick, next_rank: u32) -> Vec<AgentId> {
+    pub(crate) fn due_at(&self, now: Tick, next_rank: u32) -> Vec<AgentId> {
         let over = self.delays.iter().take_while(|(due, _)| *due <= now).map(|(_, agent)| *agent);
         let in_turn = self.ranked.iter().take_while(|(rank, _)| *rank <= next_rank).map(|(_, agent)| *agent);
         let mut agents = Vec::from_iter(self.undelayed.iter().copied().chain(over).chain(in_turn));

@@ -2,15 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::{Assumption, Hidden, Prior};
+use lamma_pddl::{Assumption, Hidden, Name, Prior};
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, GroundAction, WorldState};
 use lamma_planner::timed::TimedAction;
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Entry;
 use lamma_structure::{PartialState, requirements};
 use serde::{Deserialize, Serialize};
 
@@ -32,7 +31,7 @@ pub(super) struct StoredHidden {
 
 impl StoredHidden {
     /// The same belief beside another truth.
-    pub fn with_truth(self, state: &WorldState, hidden: &Hidden) -> StoredHidden {
+    pub(crate) fn with_truth(self, state: &WorldState, hidden: &Hidden) -> StoredHidden {
         StoredHidden {
             truth: record::texts(state.facts.iter().filter(|fact| hidden.of(fact).is_some())),
             ..self

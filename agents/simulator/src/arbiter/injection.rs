@@ -4,8 +4,7 @@
 //! before it. Injections are journalled, so they survive a restart. A plan *keeps to the clock* if its steps
 //! begin in the order of their planned start times.
 
-use lamma_protocol::internal::Request;
-use lamma_protocol::message::Act;
+use lamma_protocol::message::{Act, Request};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, StepIndex};
 
@@ -17,7 +16,7 @@ use crate::open_step::ground_act;
 
 impl Arbiter {
     /// The logical time at which `request`, the agent's next one and with open gates, would begin.
-    pub fn time_of(&self, agent: AgentId, request: &Request) -> f64 {
+    pub(crate) fn time_of(&self, agent: AgentId, request: &Request) -> f64 {
         match request.slot {
             Some(slot) => slot.start.units(),
             None => {
@@ -27,20 +26,19 @@ impl Arbiter {
     }
 
     /// For a step of a temporal plan that keeps to the clock: whether everything before it has happened.
-    pub fn is_due(&self, request: &Request) -> Option<bool> {
+    pub(crate) fn is_due(&self, request: &Request) -> Option<bool> {
         self.clocked_slot(request).map(|slot| self.is_turn_of(slot))
     }
 
     /// Temporal plans keep to the clock also with executors, so that each step begins at a known logical time.
-    #[doc(hidden)]
-    pub fn keep_clock(&mut self) {
+    pub(crate) fn keep_clock(&mut self) {
         if !self.keeps_clock {
             self.submit_injection(Injection::KeepClock);
         }
     }
 
     /// Applies an action now, or makes the agent's next step fail.
-    pub fn inject(&mut self, agent: AgentId, what: Happening) {
+    pub(crate) fn inject(&mut self, agent: AgentId, what: Happening) {
         self.submit_injection(match what {
             Happening::Act(act) => Injection::Act(agent, Act::new(&act.action, &act.args)),
             Happening::Fail => Injection::Failure(agent),
@@ -48,22 +46,19 @@ impl Arbiter {
     }
 
     /// The logical time that the plan has come to, unless a step of it was aborted.
-    #[doc(hidden)]
-    pub fn reached_time(&self) -> Option<Time> {
+    pub(crate) fn reached_time(&self) -> Option<Time> {
         (!self.steps.halted).then(|| self.time())
     }
 
     /// Runs the clock on to the arrival of a goal. The world state then shows a pause, which a new epoch ends.
-    #[doc(hidden)]
-    pub fn pause_for_arrival(&mut self, time: Time) {
+    pub(crate) fn pause_for_arrival(&mut self, time: Time) {
         if self.paces.paused_at.is_none() {
             self.submit_injection(Injection::Arrival(time));
         }
     }
 
     /// All that [`Arbiter::inject`] was given, also before a restart.
-    #[doc(hidden)]
-    pub fn injected(&self) -> impl Iterator<Item = (AgentId, Happening)> {
+    pub(crate) fn injected(&self) -> impl Iterator<Item = (AgentId, Happening)> {
         self.injected.iter().filter_map(|injection| match injection {
             Injection::Act(agent, act) => Some((*agent, Happening::Act(ground_act(act)))),
             Injection::Failure(agent) => Some((*agent, Happening::Fail)),

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::AgentId;
 use lamma_protocol::attempt::AttemptState;
-use lamma_protocol::internal::{Holdup, OperatorInput, Readiness, Request};
-use lamma_protocol::message::Act;
+use lamma_protocol::message::{Act, OperatorInput, Request};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, Holdup, Readiness};
 use serde::{Deserialize, Serialize};
 
 use super::outages::Onset;

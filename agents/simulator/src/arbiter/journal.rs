@@ -7,11 +7,9 @@
 //! its start.
 
 use lamma_pddl::Name;
-use lamma_protocol::internal::{OperatorInput, Output, Request};
-use lamma_protocol::message::Grant;
+use lamma_protocol::message::{Grant, Request};
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, Tick};
-use lamma_world::internal::removes_robot;
+use lamma_protocol::{AgentId, Output, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::inputs::{Injection, Outside};
@@ -29,17 +27,17 @@ const FACTS_PER_RECORD: usize = 8;
 const WHOLE_HEAD: &str = "{\"whole\":";
 
 /// An entry of the event log, with the time at which it was made.
-pub type LogEntry = (Tick, Box<lamma_protocol::internal::Entry>);
+pub type LogEntry = (Tick, Box<lamma_protocol::record::Entry>);
 
 /// Shows that a record is being applied. Only this module can make one, and a new version needs one.
 pub(super) struct Recording(());
 
 /// The version of the world. Only this module can change it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Version(u64);
+pub(super) struct Version(pub(super) u64);
 
 impl Version {
-    pub fn get(self) -> u64 {
+    pub(crate) fn get(self) -> u64 {
         self.0
     }
 }
@@ -47,7 +45,7 @@ impl Version {
 /// A record. `version` is the world's after it.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Entry {
+pub(super) enum Entry {
     /// A robot's step began, or was refused for good.
     Judged {
         at: Tick,
@@ -56,7 +54,7 @@ enum Entry {
         version: u64,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         session: Option<Session>,
-        /// The robot lacked the action, which earlier releases gave it as a skill ([`Arbiter::is_former_skill`]).
+        /// The robot lacked the action, which is a former skill ([`Arbiter::is_former_skill`]).
         /// Replay must refuse this request again, and not lend the skill as it does for older records.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         withheld: bool,
@@ -159,7 +157,7 @@ impl Arbiter {
         true
     }
 
-    fn apply(&mut self, entry: &Entry) {
+    pub(super) fn apply(&mut self, entry: &Entry) {
         let recording = &Recording(());
         match entry {
             Entry::Judged { at, agent, request, session, .. } => {
@@ -234,7 +232,6 @@ impl Arbiter {
     }
 
     /// Like [`Arbiter::replay`]. Also returns the event log's entries for the records after the last snapshot.
-    #[doc(hidden)]
     pub fn replay_with_log<'a>(
         mut self,
         records: impl IntoIterator<Item = &'a str>,
@@ -253,7 +250,6 @@ impl Arbiter {
     }
 
     /// The event log's entries for all records of a journal from which no snapshot has removed any.
-    #[doc(hidden)]
     pub fn whole_log<'a>(
         mut self,
         records: impl IntoIterator<Item = &'a str>,
@@ -308,43 +304,8 @@ impl Arbiter {
         }
     }
 
-    /// Replays a record. If an earlier release has granted a step that robots may no longer take, the robot
-    /// gets that skill for this record alone.
-    fn apply_as_recorded(&mut self, entry: &Entry) {
-        if let Entry::Judged { agent, request, withheld: false, .. } | Entry::Queued { agent, request, .. } =
-            entry
-            && !self.has_skill(*agent, &request.act.action)
-            && self.is_former_skill(&request.act.action)
-        {
-            let action = Name::new(&request.act.action);
-            self.agents[agent.index()].skills.insert(action.clone());
-            self.apply(entry);
-            self.agents[agent.index()].skills.remove(&action);
-        } else {
-            self.apply(entry);
-        }
-    }
-
-    fn has_skill(&self, agent: AgentId, action: &str) -> bool {
+    pub(super) fn has_skill(&self, agent: AgentId, action: &str) -> bool {
         self.agents[agent.index()].skills.contains(&Name::new(action))
-    }
-
-    /// Whether an action takes its robot off the map and is not the world's `on_lost`. Up to release
-    /// aeeae38f, robots had such actions as skills.
-    fn is_former_skill(&self, action: &str) -> bool {
-        let actions = &self.domain.actions;
-        self.on_lost.as_ref().is_none_or(|on_lost| *on_lost != action)
-            && actions.iter().any(|it| it.name == action && removes_robot(it, actions))
-    }
-
-    /// When a robot discovers a hidden fact, logical time pauses until the coordinator has decided whether to replan.
-    /// An earlier release gave that pause a version but no record, so in its journals the next record is one ahead.
-    fn count_unrecorded_pause(&mut self, next: &Entry) {
-        self.version.0 += 1;
-        if let Entry::Outside { input: Outside::Intervention { what: OperatorInput::GoOn(_), .. }, .. } = next
-        {
-            self.paces.has_discovery = false;
-        }
     }
 
     /// Takes up a snapshot.

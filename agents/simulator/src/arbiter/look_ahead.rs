@@ -10,11 +10,10 @@
 
 use lamma_pddl::Name;
 use lamma_pddl::durative::Moment;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Awaited, Cause, MAX_AHEAD, Request, Stage};
-use lamma_protocol::message::Gate;
+use lamma_protocol::message::{Cause, Gate, Request};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, Awaited, MAX_AHEAD, Stage};
 
 use super::Arbiter;
 use super::journal::Recording;

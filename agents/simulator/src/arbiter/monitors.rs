@@ -7,17 +7,14 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::ast::{Domain, Term, TypedName};
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::{Constraint, Formula, Objects, Phase, parse_constraint, released, terms};
-use lamma_pddl::{Name, parse_condition};
-use lamma_planner::GroundAct;
-use lamma_planner::internal::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
-use lamma_planner::interpreter::ActError;
-use lamma_planner::interpreter::{Change, InterpretError, WorldState};
+use lamma_pddl::{Constraint, Formula, Name, Objects, Phase, parse_condition, parse_constraint, terms};
+use lamma_planner::interpreter::{ActError, Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Entry, InstanceRecord, MonitorRecord, Prohibition, Request, Stage};
-use lamma_protocol::message::Act;
+use lamma_planner::{Breach, GroundAct, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+use lamma_protocol::message::{Act, Request};
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, InstanceRecord, MonitorRecord, Prohibition, Stage};
 use thiserror::Error;
 
 use super::Arbiter;
@@ -59,9 +56,9 @@ pub(super) enum RuleError {
 pub(super) struct Watched {
     pub monitors: Monitors,
     /// All formulas of the problem. A standing team does not follow all of them.
-    written: Vec<Formula>,
+    pub(super) written: Vec<Formula>,
     /// The objects of the files, if there are formulas.
-    objects: Objects,
+    pub(super) objects: Objects,
     /// By id, the user's own words for a rule.
     sources: BTreeMap<String, String>,
     /// By id, the actions that a rule forbids.
@@ -114,7 +111,11 @@ impl Arbiter {
     }
 
     /// Lets the monitors look at the present state.
-    fn with_monitors<T>(&mut self, time: Time, work: impl FnOnce(&mut Monitors, Snapshot<'_>) -> T) -> T {
+    pub(super) fn with_monitors<T>(
+        &mut self,
+        time: Time,
+        work: impl FnOnce(&mut Monitors, Snapshot<'_>) -> T,
+    ) -> T {
         let now =
             Snapshot { interpreter: &self.interpreter, state: &self.state, time: self.constraint_time(time) };
         work(&mut self.watched.monitors, now)
@@ -430,8 +431,8 @@ impl Arbiter {
         records
     }
 
-    /// Restores the monitors from a snapshot whose state is already loaded. A snapshot of release adcfa98 has
-    /// no `records`: it keeps the monitors' progress as facts of the state.
+    /// Restores the monitors from a snapshot whose state is already loaded. One without `records`
+    /// keeps the monitors' progress as facts of the state.
     pub(super) fn restore_monitors(&mut self, records: Option<Vec<MonitorRecord>>) -> Result<(), String> {
         let problem = self.watched.monitors.remove(PROBLEM).map(|monitor| monitor.continuing(None));
         self.watched.monitors = Monitors::default();
@@ -482,36 +483,5 @@ impl Arbiter {
             Err(ActError::WrongArity { expected, .. }) => prohibition.args.len() <= expected,
             _ => true,
         }
-    }
-
-    /// Converts the indices of timed literals in a snapshot of release adcfa98, which counted the literals
-    /// that it had added for constraints too.
-    fn renumber_literals(&mut self) {
-        let mut all = Vec::from_iter(self.timed.literals().iter().map(|literal| (literal.time, true)));
-        let added = released::literal_times(&self.watched.written, &self.watched.objects);
-        all.extend(added.into_iter().map(|time| (time, false)));
-        all.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let is_real = |at: &usize| all.get(*at).is_some_and(|literal| literal.1);
-        let renumbered = |at: usize| all.iter().take(at).filter(|literal| literal.1).count();
-        let ahead = std::mem::take(&mut self.steps.literals_ahead);
-        self.steps.literals_ahead = ahead.into_iter().filter(is_real).map(renumbered).collect();
-        self.steps.literals = renumbered(self.steps.literals);
-    }
-
-    fn adopt_monitor_facts(&mut self, mut problem: Monitor) {
-        let phases =
-            released::phases(&self.watched.written, &self.watched.objects, self.temporal, &self.state.facts);
-        let is_monitor = |name: &Name| released::is_monitor_fact(name) && !self.observable.has(name);
-        let deleted = self.state.facts.iter().filter(|fact| is_monitor(&fact.predicate)).cloned().collect();
-        self.state.facts.retain(|fact| !is_monitor(&fact.predicate));
-        self.state
-            .values
-            .retain(|term, _| term.predicate != "steps-taken" || self.observable.has(&term.predicate));
-        self.facts.change(&Change { deleted, ..Change::default() });
-        self.with_monitors(self.time(), |monitors, now| {
-            problem.adopt(&phases, now);
-            monitors.insert(problem);
-        });
-        self.watch_anew();
     }
 }

@@ -12,8 +12,9 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::{Change, InterpretError, Interpreter};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::codec::MAX_FACT_TABLE_BYTES;
-use lamma_protocol::internal::{AddedRobot, EQUIPMENT, Entry, Object, ObjectChanges, ObjectEdit, is_channel};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::message::{AddedRobot, Object, ObjectChanges, ObjectEdit};
+use lamma_protocol::record::Entry;
+use lamma_protocol::{AgentId, EQUIPMENT, StepIndex, is_channel};
 use thiserror::Error;
 
 use super::Arbiter;
@@ -105,21 +106,21 @@ impl Declared {
         }
     }
 
-    pub fn skills_of(&self, object: &Object) -> Result<Vec<String>, ObjectError> {
+    pub(crate) fn skills_of(&self, object: &Object) -> Result<Vec<String>, ObjectError> {
         let skills = self.skills.get(&Name::new(&object.object_type));
         let skills = skills.ok_or_else(|| ObjectError::FirstOfType(object.object_type.clone()))?;
         Ok(skills.iter().map(Name::to_string).collect())
     }
 
     /// The objects that exist, without the domain's constants.
-    pub fn living(&self, changes: &ObjectChanges) -> Vec<TypedName> {
+    pub(crate) fn living(&self, changes: &ObjectChanges) -> Vec<TypedName> {
         let removed: BTreeSet<Name> = changes.removed.iter().map(Name::new).collect();
         let kept = self.objects.iter().filter(|object| !removed.contains(&object.name)).cloned();
         kept.chain(changes.added.iter().map(|object| TypedName::new(&object.name, &object.object_type)))
             .collect()
     }
 
-    pub fn interpreters(&self, changes: &ObjectChanges) -> Result<Interpreters, InterpretError> {
+    pub(crate) fn interpreters(&self, changes: &ObjectChanges) -> Result<Interpreters, InterpretError> {
         let objects = self.living(changes);
         Ok(Interpreters {
             flat: Interpreter::new(&self.domain, &objects)?,

@@ -12,9 +12,9 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Change;
 use lamma_planner::timed::{Target, Use};
-use lamma_protocol::AgentId;
 use lamma_protocol::attempt::Ending;
-use lamma_protocol::internal::{Entry, Stage};
+use lamma_protocol::record::Entry;
+use lamma_protocol::{AgentId, Stage};
 
 use super::Arbiter;
 use crate::complements::negation;

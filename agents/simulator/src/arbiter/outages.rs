@@ -3,9 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::internal::{EndedStep, Entry, Holdup, OutageCause, Outages, Request};
+use lamma_protocol::message::Request;
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Node};
+use lamma_protocol::{AgentId, EndedStep, Holdup, Node, OutageCause, Outages};
 use serde::{Deserialize, Serialize};
 
 use super::Arbiter;

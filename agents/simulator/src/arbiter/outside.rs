@@ -4,10 +4,10 @@
 //! journal. The journal calls `apply_outside`, both live and in a replay.
 
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{Cause, Entry, OperatorInput, Readiness, Stage};
+use lamma_protocol::message::{Cause, MAX_INTERVENTIONS, OperatorInput};
+use lamma_protocol::record::Entry;
 use lamma_protocol::status::Attempt;
-use lamma_protocol::{AgentId, Tick};
+use lamma_protocol::{AgentId, Readiness, Stage, Tick};
 use thiserror::Error;
 
 use super::Arbiter;
@@ -40,8 +40,6 @@ enum Rejection {
     Running(String),
     #[error("the attempt `{0}` follows `{1}`: resolve the earlier attempt first")]
     Behind(String, String),
-    #[error("this simulator does not accept this kind of input")]
-    Unsupported,
 }
 
 impl Arbiter {
@@ -210,7 +208,6 @@ impl Arbiter {
             OperatorInput::Withdraw(facts) => self.withdraw_facts(&facts)?,
             OperatorInput::Restore(facts) => self.restore_facts(facts)?,
             OperatorInput::Reveal => self.reveal(),
-            _ => return Err(Rejection::Unsupported),
         }
         Ok(())
     }

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Pace, Request};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, Pace};
 use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
@@ -28,12 +28,12 @@ pub(super) struct Paces {
 
 impl Paces {
     /// The value for a snapshot without paces. The team may have made a discovery just before that snapshot.
-    pub fn unrecorded(has_hidden_state: bool) -> Paces {
+    pub(crate) fn unrecorded(has_hidden_state: bool) -> Paces {
         Paces { has_discovery: has_hidden_state, ..Paces::default() }
     }
 
     /// How long a step of `agent` really takes.
-    pub fn duration(&self, agent: AgentId, planned: f64) -> f64 {
+    pub(crate) fn duration(&self, agent: AgentId, planned: f64) -> f64 {
         planned * self.factor(agent)
     }
 
@@ -43,14 +43,14 @@ impl Paces {
 
     /// Records a change of pace for a step that begins at `start`. The team knows of it only at the step's
     /// `end`.
-    pub fn note(&mut self, agent: AgentId, request: &Request, start: Time, end: Time) {
+    pub(crate) fn note(&mut self, agent: AgentId, request: &Request, start: Time, end: Time) {
         let (from, factor) = ((request.epoch, request.step), self.factor(agent));
         if start < end && factor != Pace::of(&self.changes, agent, from) {
             self.changes.push(Pace { agent, from, factor, known_at: end });
         }
     }
 
-    pub fn go_on(&mut self, from: Time) {
+    pub(crate) fn go_on(&mut self, from: Time) {
         if self.paused_at.take_if(|at| *at == from).is_some() {
             self.considered = from;
             self.has_discovery = false;
@@ -60,7 +60,6 @@ impl Paces {
 
 impl Arbiter {
     /// The agent's steps that begin from now on take `factor` times as long.
-    #[doc(hidden)]
     pub fn set_slowdown(&mut self, agent: AgentId, factor: f64) {
         if self.paces.factor(agent) != factor {
             self.submit_injection(Injection::Slowdown(agent, factor));
@@ -77,7 +76,6 @@ impl Arbiter {
     /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by
     /// then, or the team has made a discovery. They wait until the coordinator goes on or opens an epoch, so
     /// that a repair takes no logical time.
-    #[doc(hidden)]
     pub fn pauses_at(&mut self, time: f64) -> bool {
         let (time, paces) = (Time::from_units(time), &self.paces);
         let is_news = |pace: &Pace| {

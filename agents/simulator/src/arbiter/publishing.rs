@@ -1,9 +1,8 @@
 //! What the arbiter shows of the world. Its `Publisher` decides when.
 
 use lamma_planner::interpreter::Change;
-use lamma_protocol::internal::{Hold, Readiness, Stage};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{FrameHeader, Status};
+use lamma_protocol::{FrameHeader, Hold, Readiness, Stage, Status};
 
 use super::Arbiter;
 use crate::publisher::Load;
@@ -12,7 +11,6 @@ use crate::record;
 impl Arbiter {
     /// Frames are from now on published on a timeout, which is asked for at
     /// once or after a short pause.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_batched_frames(mut self) -> Self {
         self.publisher.frames.is_batched = true;
@@ -21,7 +19,6 @@ impl Arbiter {
 
     /// Makes the arbiter repeat its answers to robots at most once in `ack_repeat_ms` milliseconds. More than 0 says that
     /// messages are seldom lost, so a large fact table is repeated more rarely too.
-    #[doc(hidden)]
     #[must_use]
     pub fn repeating_after(mut self, ack_repeat_ms: u64) -> Self {
         self.publisher.ack_repeat_ms = ack_repeat_ms;
@@ -99,26 +96,28 @@ impl Arbiter {
 
     /// The status without the long lists that the publisher adds.
     fn status(&self) -> Status {
-        let mut status = Status::default();
-        status.time = self.time().units();
-        status.makespan = Time::from_units(self.clock.last()).units();
-        status.next_rank = self.steps.next_rank;
-        status.has_executors = !self.executors.is_empty();
-        status.numbers = self.numbers.changed();
-        status.failed = self.steps.failed.clone();
-        status.draining = self.steps.draining.is_some();
-        status.handled = self.steps.handled;
-        status.rejected = self.steps.rejected.clone();
-        status.observed = self.steps.observed.clone();
-        status.disturbances = self.steps.disturbances;
-        status.differences = self.publisher.differences.up_to(self.steps.disturbances, &self.facts);
-        status.discoveries = self.steps.discoveries;
-        status.not_found = record::texts(self.belief.not_found());
-        status.refused = self.steps.refused.iter().map(|(agent, it)| (*agent, it.clone().into())).collect();
-        status.generation = self.objects.generation;
-        status.numbering = self.facts.numbering();
-        status.time_unit_us = self.time_unit_us;
-        status.next_literal = self.next_wall_literal().map(Time::units);
+        let mut status = Status {
+            time: self.time().units(),
+            makespan: Time::from_units(self.clock.last()).units(),
+            next_rank: self.steps.next_rank,
+            has_executors: !self.executors.is_empty(),
+            numbers: self.numbers.changed(),
+            failed: self.steps.failed.clone(),
+            draining: self.steps.draining.is_some(),
+            handled: self.steps.handled,
+            rejected: self.steps.rejected.clone(),
+            observed: self.steps.observed.clone(),
+            disturbances: self.steps.disturbances,
+            differences: self.publisher.differences.up_to(self.steps.disturbances, &self.facts),
+            discoveries: self.steps.discoveries,
+            not_found: record::texts(self.belief.not_found()),
+            refused: self.steps.refused.clone(),
+            generation: self.objects.generation,
+            numbering: self.facts.numbering(),
+            time_unit_us: self.time_unit_us,
+            next_literal: self.next_wall_literal().map(Time::units),
+            ..Status::default()
+        };
         status.paces.clone_from(&self.paces.changes);
         status.paused_at = self.paces.paused_at;
         status.continuity = self.continuity();

@@ -9,11 +9,10 @@
 mod equipment;
 
 use lamma_protocol::attempt::ExecutorReport;
-use lamma_protocol::internal::{Ack, Cause, Payload, Readiness, Refusal, Request, Stage, Verdict};
-use lamma_protocol::message::{Act, Gate};
+use lamma_protocol::message::{Ack, Act, Cause, Gate, Refusal, Request, Verdict};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{AgentId, Revision};
+use lamma_protocol::{AgentId, Message, Readiness, Revision, Stage};
 
 use super::Arbiter;
 use super::held::Held;
@@ -364,7 +363,7 @@ impl Arbiter {
         let stays = |last: &Ack| is_final(last) && matches!(last.verdict, Verdict::Refused(_));
         if is_final(&ack) || !self.publisher.acks.last(agent).is_some_and(stays) {
             self.publisher.acks.news(agent, ack.clone(), self.now);
-            self.outputs.push_back(Payload::Ack(agent, ack).publish());
+            self.outputs.push_back(Message::Ack(agent, ack).publish());
         }
     }
 }

@@ -7,7 +7,8 @@
 //! plan stays valid however long its steps take, so with executors it need not keep to the clock.
 
 use lamma_planner::interpreter::Violation;
-use lamma_protocol::internal::{Cause, Request, UNRANKED};
+use lamma_protocol::UNRANKED;
+use lamma_protocol::message::{Cause, Request};
 use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;

@@ -5,11 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::internal::{marked, marker};
-use lamma_pddl::{Name, parse_ground_atom};
+use lamma_pddl::{Name, marked, marker, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
-use lamma_protocol::internal::{Ack, MonitorRecord, ObjectChanges, Stage};
-use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
+use lamma_protocol::message::{Ack, ObjectChanges};
+use lamma_protocol::{AgentId, Epoch, MonitorRecord, Stage, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::hidden::StoredHidden;
@@ -185,7 +184,7 @@ impl Arbiter {
         (self.progress, self.closed) = (whole.progress, whole.closed);
         (self.requested, self.applied) = (whole.requested, whole.applied);
         self.steps = whole.steps;
-        // Earlier releases kept them in the order of their arrival.
+        // A snapshot may have them in any order.
         self.steps.observed.sort_by_key(|(agent, ..)| *agent);
         self.paces = whole.paces.unwrap_or_else(|| Paces::unrecorded(self.hides()));
         self.keeps_clock = whole.keeps_clock;

@@ -9,13 +9,14 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
-use lamma_planner::internal::Breach;
+use lamma_planner::Breach;
 use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Ack, Cause, Entry, Refusal, Request, Stage, UNRANKED, Verdict};
+use lamma_protocol::message::{Ack, Cause, Refusal, Request, Verdict};
+use lamma_protocol::record::Entry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, Stage, UNRANKED};
 use thiserror::Error;
 
 use super::Arbiter;

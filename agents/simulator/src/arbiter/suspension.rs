@@ -2,9 +2,9 @@
 //! later. A step that must end after a suspended one is held at its end.
 
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::internal::{Awaited, Request};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Epoch, StepIndex};
+use lamma_protocol::{AgentId, Awaited, Epoch, StepIndex};
 
 use super::Arbiter;
 use crate::open_step::{Begun, Stretch};

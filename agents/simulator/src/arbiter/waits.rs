@@ -7,9 +7,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Awaited, Request, Stage};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
+use lamma_protocol::{AgentId, Awaited, Stage};
 
 use super::Arbiter;
 use crate::open_step::OpenStep;

@@ -21,7 +21,7 @@ pub(crate) struct Differences {
 
 impl Differences {
     /// The disturbance with this number has done nothing but this change, which the table has followed.
-    pub fn note(&mut self, number: u64, change: &Change, table: &FactTable) {
+    pub(crate) fn note(&mut self, number: u64, change: &Change, table: &FactTable) {
         let facts = change.added.iter().chain(&change.deleted);
         if !change.values.is_empty() || facts.clone().count() > MOST_FACTS {
             return;
@@ -38,7 +38,7 @@ impl Differences {
     }
 
     /// Those of the disturbances that lead up to this one without a gap.
-    pub fn up_to(&self, number: u64, table: &FactTable) -> Vec<Vec<u32>> {
+    pub(crate) fn up_to(&self, number: u64, table: &FactTable) -> Vec<Vec<u32>> {
         if self.newest == (number, table.numbering()) { self.bits.clone().into() } else { Vec::new() }
     }
 }

@@ -62,19 +62,19 @@ pub(crate) struct Frames {
 }
 
 impl Frames {
-    pub fn due(&self) -> Option<Tick> {
+    pub(crate) fn due(&self) -> Option<Tick> {
         self.is_owed.then_some(self.free_at)
     }
 
     /// Notes a new version of the world. True if it is to be published at once.
-    pub fn changed(&mut self, now: Tick) -> bool {
+    pub(crate) fn changed(&mut self, now: Tick) -> bool {
         self.repeat.news(now);
         self.is_owed = true;
         !self.is_batched
     }
 
     /// Whether the frame is to be sent again now, in case it was lost.
-    pub fn take_repeat(&mut self, now: Tick) -> bool {
+    pub(crate) fn take_repeat(&mut self, now: Tick) -> bool {
         now >= self.quiet_until && self.repeat.take(now)
     }
 

@@ -8,9 +8,9 @@ mod table;
 use std::collections::BTreeSet;
 
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::internal::{Ack, ObjectChanges, Output, Payload, Verdict};
+use lamma_protocol::message::{Ack, ObjectChanges, Verdict};
 use lamma_protocol::status::Attempt;
-use lamma_protocol::{AgentId, FrameHeader, SaidToEach, Status, Tick};
+use lamma_protocol::{AgentId, FrameHeader, Message, Output, SaidToEach, Status, Tick};
 
 use crate::vocabulary::FactTable;
 use differences::Differences;
@@ -42,20 +42,20 @@ impl Publisher {
     }
 
     /// Lets everything be published at once again.
-    pub fn end_pauses(&mut self) {
+    pub(crate) fn end_pauses(&mut self) {
         self.frames.end_pause();
         self.table.end_pause();
         self.acks_repeat_at = Tick(0);
     }
 
     /// When a change that has been held back is to be published.
-    pub fn due(&self, facts: &FactTable, objects: &ObjectChanges) -> Option<Tick> {
+    pub(crate) fn due(&self, facts: &FactTable, objects: &ObjectChanges) -> Option<Tick> {
         self.table.due(facts, objects).into_iter().chain(self.frames.due()).min()
     }
 
     /// Publishes a frame, and wakes the robots for whose executors it has news. The status gets its attempts, new facts and
     /// edits of objects here, without a copy.
-    pub fn frame(
+    pub(crate) fn frame(
         &mut self,
         now: Tick,
         load: Load,
@@ -71,19 +71,19 @@ impl Publisher {
         status.move_with(attempts.iter().copied(), new_facts, self.table.object_edits(), &mut words);
         let mut outputs = vec![Output::PublishFrame(words)];
         for agent in woken {
-            outputs.push(Payload::Wake(agent, header.version).publish());
+            outputs.push(Message::Wake(agent, header.version).publish());
             // The wake must not hide a refusal, so the refusal is sent again: a reader may get only the last
             // message of a topic.
             if let Some(ack) = self.acks.last(agent).filter(|ack| matches!(ack.verdict, Verdict::Refused(_)))
             {
-                outputs.push(Payload::Ack(agent, ack.clone()).publish());
+                outputs.push(Message::Ack(agent, ack.clone()).publish());
             }
         }
         outputs
     }
 
     /// Publishes again the answers that are due.
-    pub fn repeat_acks(&mut self, now: Tick, executors: &BTreeSet<AgentId>) -> Vec<Output<()>> {
+    pub(crate) fn repeat_acks(&mut self, now: Tick, executors: &BTreeSet<AgentId>) -> Vec<Output<()>> {
         if now < self.acks_repeat_at {
             return Vec::new();
         }
@@ -92,7 +92,7 @@ impl Publisher {
         let is_shown = |agent: AgentId, ack: &Ack| {
             executors.contains(&agent) && matches!(ack.verdict, Verdict::Applied { .. })
         };
-        let acks = self.acks.due_by_ref(now).filter(|(agent, ack)| !is_shown(*agent, ack));
-        acks.map(|(agent, ack)| Payload::Ack(agent, ack.clone()).publish()).collect()
+        let acks = self.acks.due(now).filter(|(agent, ack)| !is_shown(*agent, ack));
+        acks.map(|(agent, ack)| Message::Ack(agent, ack.clone()).publish()).collect()
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! The message is the whole table, so it is not sent for each change.
 
-use lamma_protocol::internal::{ObjectChanges, ObjectEdit, Output, Payload};
-use lamma_protocol::{Repeat, Tick};
+use lamma_protocol::message::{ObjectChanges, ObjectEdit};
+use lamma_protocol::{Message, Output, Repeat, Tick};
 
 use crate::vocabulary::FactTable;
 
@@ -62,12 +62,12 @@ impl Table {
     }
 
     /// The table has grown or was numbered afresh.
-    pub fn changed(&mut self) {
+    pub(crate) fn changed(&mut self) {
         self.is_owed = true;
     }
 
     /// Notes what has led to this generation of the objects; `None` if no frame can carry that.
-    pub fn note_edit(&mut self, edit: Option<ObjectEdit>, generation: u64, facts: &FactTable) {
+    pub(crate) fn note_edit(&mut self, edit: Option<ObjectEdit>, generation: u64, facts: &FactTable) {
         match edit.filter(|_| facts.facts().len() > LARGE_TABLE) {
             Some(edit) => self.object_edits.push(edit),
             None => self.object_edits.clear(),
@@ -81,19 +81,19 @@ impl Table {
     }
 
     /// As `changed`. A client waits until the coordinator can read the frame, so the pause may end early.
-    pub fn objects_changed(&mut self, now: Tick, facts: &FactTable) {
+    pub(crate) fn objects_changed(&mut self, now: Tick, facts: &FactTable) {
         self.is_owed = true;
         if self.object_edits.is_empty() || self.new_facts(facts).is_none() {
             self.free_at = now;
         }
     }
 
-    pub fn object_edits(&self) -> &[ObjectEdit] {
+    pub(crate) fn object_edits(&self) -> &[ObjectEdit] {
         &self.object_edits
     }
 
     /// The facts that the published table lacks, unless they are too many for a frame.
-    pub fn new_facts<'a>(&self, facts: &'a FactTable) -> Option<&'a [String]> {
+    pub(crate) fn new_facts<'a>(&self, facts: &'a FactTable) -> Option<&'a [String]> {
         let new = facts.facts().get(self.published.facts..);
         new.filter(|new| self.frames_carry_facts && new.len() <= most_in_frame(facts))
     }
@@ -115,7 +115,7 @@ impl Table {
     }
 
     /// Publishes a changed table once its pause is over.
-    pub fn publish_changed(
+    pub(crate) fn publish_changed(
         &mut self,
         now: Tick,
         facts: &FactTable,
@@ -131,7 +131,7 @@ impl Table {
     }
 
     /// Whether the table is to be sent again now, in case it was lost.
-    pub fn take_repeat(&mut self, now: Tick, is_loss_rare: bool) -> bool {
+    pub(crate) fn take_repeat(&mut self, now: Tick, is_loss_rare: bool) -> bool {
         let longest = if is_loss_rare { u64::MAX } else { LONGEST_REPEAT_PAUSE_US };
         let pause_us = longest.min(REPEAT_PAUSE_US * self.published.facts as u64);
         (self.published.facts <= LARGE_TABLE || now.since_us(self.published.at) >= pause_us)
@@ -144,7 +144,7 @@ impl Table {
         self.keep_edits(0);
         self.free_at = now.after_us(VOCABULARY_PAUSE_US * facts.len() as u64);
         self.published = Published { at: now, facts: facts.len(), generation: objects.generation, numbering };
-        Payload::FactTable { facts, numbering, objects: objects.clone() }.publish()
+        Message::FactTable { facts, numbering, objects: objects.clone() }.publish()
     }
 }
 

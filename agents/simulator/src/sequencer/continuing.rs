@@ -5,9 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::{Holdup, Input, Packet, Payload, Request, ScheduledSteps};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{AgentId, Epoch, Machine, StepIndex, Tick, Topic};
+use lamma_protocol::{
+    AgentId, Envelope, Epoch, Holdup, Input, Machine, Message, ScheduledSteps, StepIndex, Tick, Topic,
+};
 
 use super::faults::{OneOffFault, TimedFaults};
 use super::schedule::Schedule;
@@ -34,7 +36,7 @@ struct Round {
     /// The requests that the arbiter has not been given yet, each with the time at which it first came.
     held: BTreeMap<AgentId, (Request, Tick)>,
     /// In a run with outages, the coordinator's request for the next epoch, until the coordinator is not silent.
-    grant: Option<Packet>,
+    grant: Option<Envelope>,
     /// Without outages, the starts of a temporal plan's steps, by rank.
     begins: Vec<(Time, AgentId)>,
     /// The other robots in each robot's next step, once one of them has been silent at its start.
@@ -95,26 +97,26 @@ impl Sequencer {
         self.follow_epoch();
         match input {
             // A repeated request goes on to the arbiter, which answers it again.
-            Input::Message(_, Packet { payload: Payload::Request(agent, request), .. })
+            Input::Message(_, Envelope { message: Message::Request(agent, request), .. })
                 if request.epoch == self.arbiter.epoch() && !self.arbiter.has_judged(agent, &request) =>
             {
                 let known = self.round.held.get(&agent).filter(|(held, _)| held.step == request.step);
                 let since = known.map_or(now, |(_, since)| *since);
                 self.round.held.insert(agent, (request, since));
             }
-            Input::Message(_, packet) if self.arbiter.has_outages() && self.asks_for_epoch(&packet) => {
-                if self.round.grant.as_ref().is_none_or(|held| held.revision < packet.revision) {
-                    self.round.grant = Some(packet);
+            Input::Message(_, envelope) if self.arbiter.has_outages() && self.asks_for_epoch(&envelope) => {
+                if self.round.grant.as_ref().is_none_or(|held| held.revision < envelope.revision) {
+                    self.round.grant = Some(envelope);
                 }
             }
-            other => self.arbiter.handle_typed(now, other),
+            other => self.arbiter.handle(now, other),
         }
         self.follow_epoch();
         self.advance();
     }
 
-    fn asks_for_epoch(&self, packet: &Packet) -> bool {
-        matches!(&packet.payload, Payload::Control { grant, .. } if grant.epoch > self.arbiter.epoch())
+    fn asks_for_epoch(&self, envelope: &Envelope) -> bool {
+        matches!(&envelope.message, Message::Control { grant, .. } if grant.epoch > self.arbiter.epoch())
     }
 
     /// Begins a new round if the arbiter has opened an epoch, or this process is new.
@@ -150,8 +152,8 @@ impl Sequencer {
         }
         self.stop_at(self.arbiter.time());
         let is_silent = self.is_coordinator_silent();
-        if let Some(packet) = self.round.grant.take_if(|_| !is_silent) {
-            self.arbiter.handle_typed(self.now, Input::Message(Topic::Grant, packet));
+        if let Some(envelope) = self.round.grant.take_if(|_| !is_silent) {
+            self.arbiter.handle(self.now, Input::Message(Topic::Grant, envelope));
             self.follow_epoch();
         }
     }
@@ -201,8 +203,8 @@ impl Sequencer {
 
     /// No step begins after a setback, or once a process is lost that the plan may need.
     fn may_begin(&self) -> bool {
-        let lost = match self.round.grant.as_ref().map(|packet| &packet.payload) {
-            Some(Payload::Control { grant, .. }) => &grant.lost[..],
+        let lost = match self.round.grant.as_ref().map(|envelope| &envelope.message) {
+            Some(Message::Control { grant, .. }) => &grant.lost[..],
             _ => &[],
         };
         !self.arbiter.is_halted() && lost.iter().all(|agent| self.arbiter.is_lost(*agent))

@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;
 use std::ops::Range;
 
-use lamma_protocol::internal::OutageCause;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Node};
+use lamma_protocol::{AgentId, Node, OutageCause};
 
 use super::outages::{FaultTimes, Outage, Outages};
 use super::triggers::{StepFault, StepTrigger};
@@ -62,7 +61,6 @@ pub struct TimedFaults {
     pub(super) outages: Outages,
     pub(super) arrivals: BTreeSet<Time>,
     pub(super) pauses_for_idle_robots: bool,
-    kills_singly: bool,
     /// The processes that have yet to be told to die, each with its fault.
     pub(super) kills: Vec<(u32, Node)>,
 }
@@ -98,11 +96,6 @@ impl TimedFaults {
         self.outages.detection_delay = delay;
     }
 
-    /// Gives each death a repair of its own, even if several robots die at one time. The frozen fault suites do so.
-    pub fn kill_singly(&mut self) {
-        self.kills_singly = true;
-    }
-
     /// Adds a span in which a robot is slow.
     pub fn add_slow_spell(&mut self, spell: SlowSpell) {
         self.slow_spells.push(spell);
@@ -124,7 +117,7 @@ impl TimedFaults {
     }
 
     /// Whether nothing is to happen.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.once.is_empty()
             && self.slow_spells.is_empty()
             && self.failures.is_empty()
@@ -233,9 +226,6 @@ impl TimedFaults {
             self.kills.push((id, Node::Robot(agent)));
             victims.push(agent);
             death = Some(time);
-            if self.kills_singly {
-                break;
-            }
         }
         if !victims.is_empty() {
             arbiter.submit_injection(Injection::Kill(victims));

@@ -7,9 +7,11 @@
 use std::collections::BTreeMap;
 
 use lamma_protocol::attempt::ExecutorReport;
-use lamma_protocol::internal::{Input, Packet, Payload, Readiness, Request, ScheduledSteps};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Machine, Revision, StepIndex, Tick, Topic};
+use lamma_protocol::{
+    AgentId, Envelope, Input, Machine, Message, Readiness, Revision, ScheduledSteps, StepIndex, Tick, Topic,
+};
 
 use super::faults::TimedFaults;
 use super::schedule::Schedule;
@@ -55,10 +57,10 @@ struct Link {
 }
 
 impl Link {
-    fn payload(self, agent: AgentId, step: Option<Request>) -> Payload {
+    fn payload(self, agent: AgentId, step: Option<Request>) -> Message {
         let Link { report, after, readiness } = self;
         let after = after.filter(|_| step.is_some());
-        Payload::ExecutorReport { agent, report, step, after, readiness }
+        Message::ExecutorReport { agent, report, step, after, readiness }
     }
 }
 
@@ -90,16 +92,16 @@ impl HaltingSequencer {
         self.arbiter.set_now(now);
         self.follow_epoch();
         match input {
-            Input::Message(_, Packet { revision, payload: Payload::Request(agent, request) })
+            Input::Message(_, Envelope { revision, message: Message::Request(agent, request) })
                 if Some(request.epoch) == self.schedule.epoch =>
             {
                 self.receive(agent, Held { revision, request, link: None });
             }
             Input::Message(
                 _,
-                Packet {
+                Envelope {
                     revision,
-                    payload: Payload::ExecutorReport { agent, report, step: Some(request), after, readiness },
+                    message: Message::ExecutorReport { agent, report, step: Some(request), after, readiness },
                 },
             ) if Some(request.epoch) == self.schedule.epoch => {
                 self.receive(
@@ -107,7 +109,7 @@ impl HaltingSequencer {
                     Held { revision, request, link: Some(Link { report, after, readiness }) },
                 );
             }
-            other => self.arbiter.handle_typed(now, other),
+            other => self.arbiter.handle(now, other),
         }
         self.follow_epoch();
         self.advance();
@@ -132,13 +134,16 @@ impl HaltingSequencer {
         // The report may end the step before, which others wait for.
         if let Some(link) = held.link.clone() {
             self.has_executors = true;
-            self.tell_arbiter(agent, Packet { revision: held.revision, payload: link.payload(agent, None) });
+            self.tell_arbiter(
+                agent,
+                Envelope { revision: held.revision, message: link.payload(agent, None) },
+            );
         }
         self.round.held.insert(agent, held);
     }
 
-    fn tell_arbiter(&mut self, agent: AgentId, packet: Packet) {
-        self.arbiter.handle_typed(self.now, Input::Message(Topic::Request(agent), packet));
+    fn tell_arbiter(&mut self, agent: AgentId, envelope: Envelope) {
+        self.arbiter.handle(self.now, Input::Message(Topic::Request(agent), envelope));
     }
 
     fn next_of(&self, agent: AgentId) -> Option<StepIndex> {
@@ -270,10 +275,10 @@ impl HaltingSequencer {
             slot.next = Some(arrival);
             self.round.stops_at_arrival = true;
         }
-        let payload = match link {
+        let message = match link {
             Some(link) => link.payload(agent, Some(request)),
-            None => Payload::Request(agent, request),
+            None => Message::Request(agent, request),
         };
-        self.tell_arbiter(agent, Packet { revision, payload });
+        self.tell_arbiter(agent, Envelope { revision, message });
     }
 }

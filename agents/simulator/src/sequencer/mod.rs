@@ -18,8 +18,7 @@ mod schedule;
 mod timetable;
 mod triggers;
 
-use lamma_protocol::internal::{Input, Output, ScheduledSteps, released_methods};
-use lamma_protocol::{Epoch, Machine, Node, Tick};
+use lamma_protocol::{Epoch, Input, Machine, Node, Output, ScheduledSteps, Tick};
 
 use crate::arbiter::Arbiter;
 pub use continuing::Sequencer;
@@ -113,22 +112,19 @@ impl Simulator {
 impl Machine for Simulator {
     type Job = ();
     type Done = ();
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, ()>) {
+    fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
         match self {
-            Simulator::Unsequenced(arbiter) => arbiter.handle_typed(now, input),
+            Simulator::Unsequenced(arbiter) => arbiter.handle(now, input),
             Simulator::Continuing(sequencer) => sequencer.handle(now, input),
             Simulator::Halting(sequencer) => sequencer.handle(now, input),
         }
     }
 
-    fn poll_typed(&mut self) -> Option<Output<()>> {
+    fn poll_output(&mut self) -> Option<Output<()>> {
         match self {
-            Simulator::Unsequenced(arbiter) => arbiter.poll_typed(),
-            Simulator::Continuing(sequencer) => sequencer.arbiter.poll_typed(),
-            Simulator::Halting(sequencer) => sequencer.arbiter.poll_typed(),
+            Simulator::Unsequenced(arbiter) => arbiter.poll_output(),
+            Simulator::Continuing(sequencer) => sequencer.arbiter.poll_output(),
+            Simulator::Halting(sequencer) => sequencer.arbiter.poll_output(),
         }
     }
 

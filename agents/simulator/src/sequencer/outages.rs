@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::internal::OutageCause;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Epoch, Node};
+use lamma_protocol::{AgentId, Epoch, Node, OutageCause};
 
 use crate::arbiter::{Arbiter, Injection, Onset};
 
@@ -42,7 +41,7 @@ impl Outages {
         self.series.len() - 1
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.series.is_empty()
     }
 
@@ -54,12 +53,12 @@ impl Outages {
         }
     }
 
-    pub fn start_at(&mut self, series: usize, time: Time) {
+    pub(crate) fn start_at(&mut self, series: usize, time: Time) {
         self.next.insert((time, series));
     }
 
     /// When an outage next begins, or the coordinator's view of the team changes.
-    pub fn next_stop(&self, arbiter: &Arbiter) -> Option<Time> {
+    pub(crate) fn next_stop(&self, arbiter: &Arbiter) -> Option<Time> {
         let change = arbiter.coordinator_back_at().or_else(|| self.next_change(arbiter));
         self.next.first().map(|(start, _)| *start).into_iter().chain(change).min()
     }
@@ -92,7 +91,7 @@ impl Outages {
     }
 
     /// Begins the outages that are due, and then detects losses and returns. Returns the processes that are to be restarted.
-    pub fn inject(&mut self, arbiter: &mut Arbiter) -> Vec<(u32, Node)> {
+    pub(crate) fn inject(&mut self, arbiter: &mut Arbiter) -> Vec<(u32, Node)> {
         let (now, mut restarts) = (arbiter.time(), Vec::new());
         while let Some(&(start, series)) = self.next.first().filter(|(start, _)| *start <= now) {
             self.next.remove(&(start, series));
@@ -110,7 +109,7 @@ impl Outages {
     }
 
     /// The robots that are dead for good and whose processes are no longer needed: until a robot is lost, it must bid.
-    pub fn take_victims(&mut self, arbiter: &Arbiter) -> Vec<(u32, Node)> {
+    pub(crate) fn take_victims(&mut self, arbiter: &Arbiter) -> Vec<(u32, Node)> {
         let dead = arbiter.silences().filter_map(|(agent, silence)| Some((silence.death?, agent)));
         let untold = dead.filter(|(_, agent)| arbiter.is_lost(*agent) && self.told.insert(*agent));
         untold.map(|(fault, agent)| (fault, Node::Robot(agent))).collect()

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::internal::{Request, ScheduledStep, ScheduledSteps, StepId, Waits, retime};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{AgentId, Epoch, StepIndex};
+use lamma_protocol::{AgentId, Epoch, ScheduledStep, ScheduledSteps, StepId, StepIndex, Waits, retime};
 
 use super::faults::TimedFaults;
 use crate::arbiter::Arbiter;
@@ -28,7 +28,7 @@ impl Schedule {
         Schedule { epoch: Some(arbiter.epoch()), arrival, ..Schedule::default() }
     }
 
-    pub fn set_steps(&mut self, steps: ScheduledSteps, arbiter: &Arbiter, faults: &TimedFaults) {
+    pub(crate) fn set_steps(&mut self, steps: ScheduledSteps, arbiter: &Arbiter, faults: &TimedFaults) {
         // With outages, no start is known in advance.
         if !faults.slow_spells.is_empty() && !arbiter.has_outages() {
             let factor = |(agent, _): StepId, start: Time| faults.factor(agent, start.units());
@@ -42,12 +42,12 @@ impl Schedule {
     }
 
     /// The slot in which a step starts, if there are no outages.
-    pub fn slot(&self, agent: AgentId, index: StepIndex) -> Option<Slot> {
+    pub(crate) fn slot(&self, agent: AgentId, index: StepIndex) -> Option<Slot> {
         self.slots.get(&(agent, index)).copied().or_else(|| self.step(agent, index)?.slot)
     }
 
     /// Moves a request to the slot in which its step really starts.
-    pub fn retime(&self, agent: AgentId, request: &mut Request) {
+    pub(crate) fn retime(&self, agent: AgentId, request: &mut Request) {
         if let Some(slot) = self.slots.get(&(agent, request.step)) {
             request.slot = Some(*slot);
             // The new slot allows for what the step waits for.
@@ -55,7 +55,7 @@ impl Schedule {
         }
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.steps.as_ref().is_some_and(|steps| steps.values().all(Vec::is_empty))
     }
 }

@@ -1,13 +1,12 @@
 //! When a step of a temporal plan can begin, given the real times of the steps before it.
 //!
-//! The rules are those of [`retime`](lamma_protocol::internal::retime), applied to one step at a time: outages change the
+//! The rules are those of [`retime`](lamma_protocol::retime), applied to one step at a time: outages change the
 //! times of running steps, and retiming the whole plan for each would take too long.
 
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::internal::{Awaited, Moment, ScheduledStep};
 use lamma_protocol::message::Gate;
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::{AgentId, Awaited, Moment, ScheduledStep, StepIndex};
 
 use super::schedule::Schedule;
 use crate::arbiter::Arbiter;

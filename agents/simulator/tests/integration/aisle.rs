@@ -1,10 +1,11 @@
 //! An arbiter with one robot before an aisle, and all that it publishes.
 
 use lamma_pddl::{Name, Source, Timing, parse_domain, parse_timed_problem};
-use lamma_protocol::internal::{Input, OperatorInput, Output, Packet, Payload, Request, Step, Waits};
-use lamma_protocol::message::Grant;
+use lamma_protocol::message::{Grant, OperatorInput, Request, Step};
 use lamma_protocol::timing::Slot;
-use lamma_protocol::{Act, AgentId, Epoch, Frame, Machine, Revision, Status, Tick};
+use lamma_protocol::{
+    Act, AgentId, Envelope, Epoch, Frame, Input, Machine, Message, Output, Revision, Status, Tick, Waits,
+};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 
 const DOMAIN: &str = "(define (domain d) (:requirements :typing :timed-initial-literals) (:types robot spot aisle)
@@ -63,24 +64,24 @@ impl Aisle {
     }
 
     fn handle(&mut self, input: Input<'_, ()>) {
-        self.arbiter.handle_typed(self.now, input);
-        while let Some(output) = self.arbiter.poll_typed() {
+        self.arbiter.handle(self.now, input);
+        while let Some(output) = self.arbiter.poll_output() {
             match output {
                 Output::PublishFrame(words) => {
                     let frame = Frame::new(&words).unwrap();
                     (self.status, self.requested) = (frame.status(), frame.requested());
                     self.frames += 1;
                 }
-                Output::Publish(_, Payload::FactTable { .. }) => self.tables += 1,
-                Output::Publish(_, Payload::Ack(..)) => self.acks += 1,
+                Output::Publish(_, Message::FactTable { .. }) => self.tables += 1,
+                Output::Publish(_, Message::Ack(..)) => self.acks += 1,
                 _ => {}
             }
         }
     }
 
-    pub fn send(&mut self, payload: Payload) {
+    pub fn send(&mut self, message: Message) {
         self.revision = self.revision.next();
-        self.handle(Input::Message(payload.topic(), Packet { revision: self.revision, payload }));
+        self.handle(Input::Message(message.topic(), Envelope { revision: self.revision, message }));
     }
 
     pub fn wait_until(&mut self, us: u64) {
@@ -89,7 +90,7 @@ impl Aisle {
     }
 
     fn control(&mut self, inputs: Vec<(u64, OperatorInput)>) {
-        self.send(Payload::Control {
+        self.send(Message::Control {
             grant: Grant { epoch: Epoch(1), lost: vec![] },
             carry_over: true,
             inputs,
@@ -109,7 +110,7 @@ impl Aisle {
     }
 
     pub fn ask(&mut self, step: &str) {
-        self.send(Payload::Request(R, self.request(step, None)));
+        self.send(Message::Request(R, self.request(step, None)));
     }
 
     pub fn holds(&self, fact: &str) -> bool {

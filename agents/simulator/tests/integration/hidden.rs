@@ -1,12 +1,12 @@
 //! No truth leaves the arbiter: worlds that differ only in unseen facts give the same messages until one is seen.
 
 use lamma_pddl::ast::{Condition, TypedName};
-use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Prior};
-use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_problem};
-use lamma_protocol::internal::{Input, OperatorInput, Output, Packet, Payload, Request, Step, encode};
-use lamma_protocol::message::Grant;
-use lamma_protocol::{Act, AgentId, Epoch, Machine, Revision, Tick};
-use lamma_simulator::internal::with_hidden;
+use lamma_pddl::{
+    Assumption, Hidden, HiddenPredicate, Name, Prior, Source, parse_condition, parse_domain, parse_problem,
+};
+use lamma_protocol::codec::encode;
+use lamma_protocol::message::{Grant, OperatorInput, Request, Step};
+use lamma_protocol::{Act, AgentId, Envelope, Epoch, Input, Machine, Message, Output, Revision, Tick};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 
 const DOMAIN: &str = "(define (domain d) (:requirements :typing) (:types robot tote place)
@@ -45,7 +45,7 @@ fn arbiter(truth: &str, journal: &[String]) -> Arbiter {
         events: vec![],
         travel: None,
     };
-    let arbiter = Arbiter::with_options(config, with_hidden(WorldOptions::default(), hidden)).unwrap();
+    let arbiter = Arbiter::with_options(config, WorldOptions::default().with_hidden(hidden)).unwrap();
     arbiter.replay(journal.iter().map(String::as_str)).unwrap()
 }
 
@@ -73,16 +73,15 @@ impl Run {
         }
     }
 
-    fn send(&mut self, payload: Payload) -> Vec<Sent> {
+    fn send(&mut self, message: Message) -> Vec<Sent> {
         self.revision = self.revision.next();
-        let topic = payload.topic();
-        self.arbiter
-            .handle_typed(Tick(0), Input::Message(topic, Packet { revision: self.revision, payload }));
+        let topic = message.topic();
+        self.arbiter.handle(Tick(0), Input::Message(topic, Envelope { revision: self.revision, message }));
         let mut sent = Vec::new();
-        while let Some(output) = self.arbiter.poll_typed() {
+        while let Some(output) = self.arbiter.poll_output() {
             match output {
-                Output::Publish(_, payload) => {
-                    sent.push(Sent::Message(encode(&Packet { revision: self.revision, payload }).unwrap()));
+                Output::Publish(_, message) => {
+                    sent.push(Sent::Message(encode(&Envelope { revision: self.revision, message }).unwrap()));
                 }
                 Output::PublishFrame(words) => sent.push(Sent::Frame(words)),
                 Output::Persist(record) => self.journal.push(record),
@@ -94,7 +93,7 @@ impl Run {
 
     fn control(&mut self, inputs: Vec<(u64, OperatorInput)>) -> Vec<Sent> {
         let grant = Grant { epoch: Epoch(self.arbiter.epoch().0 + 1), lost: Vec::new() };
-        self.send(Payload::Control { grant, carry_over: false, inputs })
+        self.send(Message::Control { grant, carry_over: false, inputs })
     }
 
     /// One step, in an epoch of its own.
@@ -102,7 +101,7 @@ impl Run {
         let mut sent = self.control(Vec::new());
         let (epoch, step) = (self.arbiter.epoch(), self.arbiter.progress()[0]);
         let request = Request::new(epoch, step, Step::new(Act::new(action, args), Vec::new()));
-        sent.extend(self.send(Payload::Request(ROBOT, request)));
+        sent.extend(self.send(Message::Request(ROBOT, request)));
         sent
     }
 

@@ -2,13 +2,13 @@
 
 use lamma_pddl::{Name, Source, Timing, parse_problem, parse_timed_domain};
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::internal::{
-    Awaited, Input, OperatorInput, Output, Packet, Payload, Request, Stage, Step, Waits,
-};
-use lamma_protocol::message::{Gate, Grant};
+use lamma_protocol::message::{Gate, Grant, OperatorInput, Request, Step};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{Act, AgentId, Epoch, Frame, Machine, Revision, Status, StepIndex, Tick};
+use lamma_protocol::{
+    Act, AgentId, Awaited, Envelope, Epoch, Frame, Input, Machine, Message, Output, Revision, Stage, Status,
+    StepIndex, Tick, Waits,
+};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 
 const INSTANT: &str = "(:action go :parameters (?r ?a ?b) :precondition (and (on ?r ?a) (clear ?b))
@@ -70,10 +70,10 @@ impl Run {
         })
     }
 
-    fn send(&mut self, payload: Payload) {
+    fn send(&mut self, message: Message) {
         self.revision = self.revision.next();
-        let topic = payload.topic();
-        self.handle(Input::Message(topic, Packet { revision: self.revision, payload }));
+        let topic = message.topic();
+        self.handle(Input::Message(topic, Envelope { revision: self.revision, message }));
     }
 
     /// Lets the time pass, with a sign of life each second from the `living`.
@@ -82,7 +82,7 @@ impl Run {
             self.now = self.now.after_ms(1_000);
             for &agent in living {
                 let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
-                self.send(Payload::ExecutorReport {
+                self.send(Message::ExecutorReport {
                     agent,
                     report,
                     step: None,
@@ -99,8 +99,8 @@ impl Run {
     }
 
     fn handle(&mut self, input: Input<'_, ()>) {
-        self.arbiter.handle_typed(self.now, input);
-        while let Some(output) = self.arbiter.poll_typed() {
+        self.arbiter.handle(self.now, input);
+        while let Some(output) = self.arbiter.poll_output() {
             match output {
                 Output::Persist(record) => self.journal.push(record),
                 Output::PublishFrame(words) => self.status = Frame::new(&words).unwrap().status(),
@@ -115,14 +115,14 @@ impl Run {
 
     fn next_epoch(&mut self) {
         let grant = Grant { epoch: self.arbiter.epoch().next(), lost: vec![] };
-        self.send(Payload::Control { grant, carry_over: true, inputs: vec![] });
+        self.send(Message::Control { grant, carry_over: true, inputs: vec![] });
         self.granted = [0; 3];
     }
 
     fn input(&mut self, input: OperatorInput) {
         let (grant, inputs) =
             (Grant { epoch: Epoch(0), lost: vec![] }, vec![(self.status.handled + 1, input)]);
-        self.send(Payload::Control { grant, carry_over: true, inputs });
+        self.send(Message::Control { grant, carry_over: true, inputs });
     }
 
     fn observe(&mut self, text: &str) {
@@ -148,7 +148,7 @@ impl Run {
         let step = Step { act, slot: Some(slot), waits, gates: vec![] };
         let step = Some(Request::new(self.arbiter.epoch(), StepIndex(0), step));
         let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
-        self.send(Payload::ExecutorReport { agent, report, step, after: None, readiness: None });
+        self.send(Message::ExecutorReport { agent, report, step, after: None, readiness: None });
     }
 
     fn ids(&self, agent: AgentId) -> Vec<String> {
@@ -169,7 +169,7 @@ impl Run {
         let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
         for step in [Some(step), None] {
             let (report, after) = (report.clone(), open.last().cloned());
-            self.send(Payload::ExecutorReport { agent, report, step, after, readiness: None });
+            self.send(Message::ExecutorReport { agent, report, step, after, readiness: None });
         }
         let is_granted = self.ids(agent).len() > open.len();
         self.granted[agent.index()] += u32::from(is_granted);
@@ -184,7 +184,7 @@ impl Run {
         let ending = Ending { failure: (!ok).then(|| "no".into()), observed: vec![] };
         let attempt = Some((self.ids(agent).remove(0), AttemptState::Ended(ending)));
         let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };
-        self.send(Payload::ExecutorReport { agent, report, step: None, after: None, readiness: None });
+        self.send(Message::ExecutorReport { agent, report, step: None, after: None, readiness: None });
     }
 
     /// Where `r` is, and the places that are not clear.
@@ -221,7 +221,7 @@ fn a_step_that_is_asked_for_ahead_waits_for_its_gates_without_a_refusal() {
         let id = run.ids(R).remove(0);
         let attempt = Some((id.clone(), AttemptState::Ended(Ending::default())));
         let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };
-        run.send(Payload::ExecutorReport { agent: R, report, step, after: Some(id), readiness: None });
+        run.send(Message::ExecutorReport { agent: R, report, step, after: Some(id), readiness: None });
         assert_eq!(run.ids(R).len(), 0);
         run.end(S, true);
         assert_eq!(run.ids(R).len(), 1);
@@ -281,7 +281,7 @@ fn a_doubt_shows_its_latest_reason_also_after_a_restart() {
     for reason in ["cut off", "between two nodes"] {
         let attempt = Some((run.ids(R).remove(0), AttemptState::InDoubt(reason.into())));
         let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };
-        run.send(Payload::ExecutorReport { agent: R, report, step: None, after: None, readiness: None });
+        run.send(Message::ExecutorReport { agent: R, report, step: None, after: None, readiness: None });
     }
     run.restart();
     let reasons = Vec::from_iter(run.arbiter.attempts().map(|attempt| attempt.doubt.as_deref()));
@@ -293,7 +293,7 @@ fn a_place_at_which_two_robots_were_observed_is_free_only_when_both_have_left() 
     for mut run in Run::both() {
         let observations = vec![(1, vec!["(on s a)".into()])];
         let report = ExecutorReport { session: Session(7), attempt: None, observations };
-        run.send(Payload::ExecutorReport { agent: S, report, step: None, after: None, readiness: None });
+        run.send(Message::ExecutorReport { agent: S, report, step: None, after: None, readiness: None });
         let is_free =
             |run: &Run| run.arbiter.state().facts.iter().any(|fact| fact.to_string() == "(clear a)");
         assert!(run.ask(R, "go a b"));
@@ -411,7 +411,7 @@ fn a_robots_silence_counts_from_the_begin_of_its_step() {
         let step = Step::new(Act::new("go", ["s", "z", "a"]), vec![Gate { agent: R, done: StepIndex(1) }]);
         let step = Some(Request::new(run.arbiter.epoch(), StepIndex(0), step));
         let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
-        run.send(Payload::ExecutorReport {
+        run.send(Message::ExecutorReport {
             agent: S,
             report,
             step,

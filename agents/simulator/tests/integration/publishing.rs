@@ -1,15 +1,15 @@
 //! What the arbiter publishes, and how often.
 
 use lamma_pddl::Name;
-use lamma_protocol::internal::{Object, OperatorInput, Payload};
-use lamma_simulator::WorldOptions;
-use lamma_simulator::internal::{Site, with_site};
+use lamma_protocol::Message;
+use lamma_protocol::message::{Object, OperatorInput};
+use lamma_simulator::{Site, WorldOptions};
 
 use crate::aisle::{Aisle, R};
 
 fn standing() -> Aisle {
     let site = Site { agent_types: vec![Name::new("robot")], robot_slots: 2, executor_for_all: false };
-    Aisle::new(with_site(WorldOptions::default(), site), "")
+    Aisle::new(WorldOptions::default().with_site(site), "")
 }
 
 #[test]
@@ -28,8 +28,8 @@ fn frames_tables_and_answers_are_repeated_in_case_they_were_lost() {
 fn a_refused_step_counts_as_requested_and_a_repeated_request_does_not() {
     let mut aisle = Aisle::new(WorldOptions::default(), "");
     let request = aisle.request("enter r z a b", None);
-    aisle.send(Payload::Request(R, request.clone()));
-    aisle.send(Payload::Request(R, request));
+    aisle.send(Message::Request(R, request.clone()));
+    aisle.send(Message::Request(R, request));
     aisle.ask("go r b d");
     aisle.wait_until(1_000_000);
     assert_eq!(aisle.requested, 2);

@@ -1,6 +1,7 @@
 //! Journals with an action that takes its robot off the map, which robots had as a skill in earlier releases.
 
 use lamma_pddl::{Name, Source, parse_domain, parse_problem};
+use lamma_protocol::message::Step;
 use lamma_protocol::message::{Grant, Request};
 use lamma_protocol::{
     Act, AgentId, Envelope, Epoch, Input, Machine, Message, Output, Revision, StepIndex, Tick, Topic,
@@ -33,9 +34,11 @@ fn arbiter(skills: &[&str], journal: &[String]) -> Arbiter {
 /// The journal once the robot has asked to be cleared away in a new epoch.
 fn ask(arbiter: &mut Arbiter) -> Vec<String> {
     let epoch = Epoch(arbiter.epoch().0 + 1);
-    let request = Request { epoch, step: StepIndex(0), act: Act::new("clear-away", ["r"]), gates: vec![] };
-    let grant = Message::Grant(Grant { epoch, lost: vec![] });
-    for (topic, message) in [(Topic::Grant, grant), (Topic::Request(AgentId(0)), Message::Request(request))] {
+    let request = Request::new(epoch, StepIndex(0), Step::new(Act::new("clear-away", ["r"]), Vec::new()));
+    let grant = Message::from(Grant { epoch, lost: vec![] });
+    for (topic, message) in
+        [(Topic::Grant, grant), (Topic::Request(AgentId(0)), Message::Request(AgentId(0), request))]
+    {
         arbiter.handle(Tick(0), Input::Message(topic, Envelope { revision: Revision::default(), message }));
     }
     let record = |output| if let Output::Persist(record) = output { Some(record) } else { None };

@@ -2,7 +2,8 @@
 
 use lamma_pddl::{Name, Source, Timing, parse_ground_atom, parse_problem, parse_timed_domain};
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::control::{Control, Intervention};
+use lamma_protocol::message::OperatorInput;
+use lamma_protocol::message::Step;
 use lamma_protocol::message::{Grant, Request};
 use lamma_protocol::record::Entry;
 use lamma_protocol::status::Session;
@@ -114,35 +115,37 @@ impl Run {
     fn grant(&mut self, lost: &[AgentId]) {
         self.send(
             Topic::Grant,
-            Message::Grant(Grant { epoch: self.arbiter.epoch().next(), lost: lost.into() }),
+            Message::from(Grant { epoch: self.arbiter.epoch().next(), lost: lost.into() }),
         );
     }
 
-    fn intervene(&mut self, what: Intervention) {
-        let (grant, interventions) =
+    fn intervene(&mut self, what: OperatorInput) {
+        let (grant, inputs) =
             (Grant { epoch: Epoch(0), lost: vec![] }, vec![(self.status.handled + 1, what)]);
-        self.send(Topic::Grant, Control { grant, carry_over: false, interventions }.into_message());
+        self.send(Topic::Grant, Message::Control { grant, carry_over: false, inputs });
     }
 
     fn observe(&mut self, texts: &[&str]) {
-        self.intervene(Intervention::Observe(texts.iter().map(ToString::to_string).collect()));
+        self.intervene(OperatorInput::Observe(texts.iter().map(ToString::to_string).collect()));
     }
 
     fn report(&mut self, attempt: Option<(String, AttemptState)>, step: Option<Request>) {
         let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };
-        self.send(Topic::Request(B), Message::Request(report.attach(step)));
+        self.send(
+            Topic::Request(B),
+            Message::ExecutorReport { agent: B, report, step, after: None, readiness: None },
+        );
     }
 
     fn ask(&mut self, agent: AgentId, act: Act) {
-        let request = Request {
-            epoch: self.arbiter.epoch(),
-            step: self.arbiter.progress()[agent.index()],
-            act,
-            gates: vec![],
-        };
+        self.ask_for(agent, Step::new(act, vec![]));
+    }
+
+    fn ask_for(&mut self, agent: AgentId, step: Step) {
+        let request = Request::new(self.arbiter.epoch(), self.arbiter.progress()[agent.index()], step);
         match self.real == Some(agent) {
             true => self.report(None, Some(request)),
-            false => self.send(Topic::Request(agent), Message::Request(request)),
+            false => self.send(Topic::Request(agent), Message::Request(agent, request)),
         }
     }
 
@@ -156,7 +159,8 @@ impl Run {
             overlapped: false,
             flexible: false,
         };
-        self.ask(agent, Act::new(action, [NAMES[agent.index()]]).in_slot(slot));
+        let step = Step::new(Act::new(action, [NAMES[agent.index()]]), vec![]);
+        self.ask_for(agent, Step { slot: Some(slot), ..step });
     }
 
     /// The facts, and `b`'s charge.
@@ -202,7 +206,7 @@ fn a_lost_robot_takes_no_part_in_the_step_of_another() {
 fn an_epoch_waits_for_a_running_executor() {
     let (mut run, id) = Run::with_executor();
     run.grant(&[]);
-    run.intervene(Intervention::Resolve { attempt: id.clone(), done: false, observed: vec![] });
+    run.intervene(OperatorInput::Resolve { attempt: id.clone(), done: false, observed: vec![] });
     assert_eq!((run.arbiter.epoch(), run.status.rejected.len()), (Epoch(1), 1));
     run.restart();
     run.report(Some((id, AttemptState::Ended(Ending::default()))), None);
@@ -220,7 +224,7 @@ fn a_step_in_doubt_keeps_its_reservations_until_it_is_settled() {
         run.ask(C, Act::new("slam", ["c"]));
         assert_eq!(run.world(), "(ajar) 20");
         match resolution {
-            Some(done) => run.intervene(Intervention::Resolve { attempt, done, observed: vec![] }),
+            Some(done) => run.intervene(OperatorInput::Resolve { attempt, done, observed: vec![] }),
             None => run.observe(&["(INSIDE B)"]),
         }
         assert_eq!((run.world().as_str(), run.refusals.len()), (world, 0));

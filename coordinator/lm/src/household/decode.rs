@@ -10,6 +10,7 @@ use lamma_domains::robots::SKILLS;
 use lamma_domains::spelling;
 use serde::Deserialize;
 
+use crate::Note;
 use crate::{Answer, Ban, Clarification, Decomposition, Request, Subtask};
 
 /// Longer answers are not read, in bytes.
@@ -73,7 +74,14 @@ pub fn decode(text: &str, request: &Request) -> Result<Answer, Vec<String>> {
     }
     if checker.errors.is_empty() {
         let Wire { subtasks, assumptions, bans, .. } = wire;
-        Ok(Answer::Understood(Decomposition { subtasks, assumptions, confidence, bans }))
+        let assumptions = assumptions.into_iter().map(Note::remark).collect();
+        Ok(Answer::Understood(Decomposition {
+            subtasks,
+            assumptions,
+            confidence,
+            bans,
+            ..Decomposition::default()
+        }))
     } else {
         Err(checker.errors)
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_domains::internal::is_unlisted_place;
+use lamma_domains::is_unlisted_place;
 
 use crate::ObjectView;
 use crate::household::built_in::descriptions::{descriptions, places};

@@ -18,7 +18,6 @@ use crate::Request;
 use crate::household::chat::prompts::{Prompts, Question};
 use crate::household::chat::scene;
 use crate::household::decode::{LONGEST, nearest, spelt};
-use crate::household::single_prompt as prompt;
 
 /// The most steps that a written plan may have.
 pub const MOST_STEPS: usize = 400;
@@ -63,19 +62,10 @@ pub struct Script {
     pub steps: Vec<ScriptStep>,
 }
 
-const SYSTEM: &str = "\
-You write the plan of a team of household robots for an instruction: every action of every robot.
-Think step by step in \"reasoning\": what shall be true at the end, which robot can do what, which actions in which order.
-Answer with one JSON object and nothing else:
-{\"reasoning\":\"…\",\"steps\":[{\"at\":0,\"robot\":\"robot1\",\"action\":\"GoToObject\",\"args\":[\"Apple_1\"]},…]}
-- \"at\": steps with the same number run at the same time; a step waits for all steps with a smaller number.
-- \"args\" are object names of the scene, in the order of the action's parameters, without the robot.
-- A robot does only what it has the skill for, and stands at what it acts on: it goes there first.";
-
 /// The messages of the first try.
 pub(crate) fn messages(
     asked: &ScriptRequest,
-    wording: &prompt::Wording,
+    wording: &crate::Wording,
     prompts: &Prompts,
     knows_domains: bool,
 ) -> Vec<Value> {
@@ -157,29 +147,6 @@ fn loads(request: &Request) -> String {
     text
 }
 
-/// The messages of a model without prompts.
-pub(crate) fn earlier_messages(asked: &ScriptRequest, wording: &prompt::Wording) -> Vec<Value> {
-    let mut text = prompt::scene(&asked.request, wording);
-    if !asked.parts.is_empty() {
-        text.push_str("\nSub-tasks and who does them:\n");
-        for (index, part) in asked.parts.iter().enumerate() {
-            let _ = writeln!(text, "{}. {}", index + 1, allotment(part));
-        }
-    }
-    text.push_str("\nActions:\n");
-    for (action, parameters) in actions(&asked.request) {
-        let _ = writeln!(text, "{action} {}", parameters.join(" "));
-    }
-    if !wording.bare {
-        text.push_str("\nWhat they need and do (PDDL):\n");
-        let known: BTreeSet<&str> = actions(&asked.request).into_keys().collect();
-        for action in union_domain().actions.iter().filter(|a| known.contains(a.name.as_str())) {
-            let _ = writeln!(text, "{}: needs {}", action.name, action.precondition);
-        }
-    }
-    vec![json!({"role": "system", "content": SYSTEM}), json!({"role": "user", "content": text})]
-}
-
 /// The actions that somebody of the team has, with the names of their parameters after the robot.
 fn actions(request: &Request) -> BTreeMap<&'static str, Vec<String>> {
     let skills: BTreeSet<&str> =
@@ -204,7 +171,7 @@ fn is_object(parameter: &str) -> bool {
 
 /// The JSON schema of an answer, with the names that there are.
 pub(crate) fn schema(request: &Request, prompts: &Prompts) -> Value {
-    // A service may refuse a schema that asks for `reasoning`. A user's prompt from an earlier release names that key.
+    // A service may refuse a schema that asks for `reasoning`. A user's prompt may name that key.
     let asks_for_reasoning = prompts.names_key(Question::Steps, "reasoning");
     let mut schema = schema_with(if asks_for_reasoning { "reasoning" } else { "outline" });
     let robots: Vec<&String> = request.robots.iter().map(|robot| &robot.name).collect();
@@ -215,11 +182,6 @@ pub(crate) fn schema(request: &Request, prompts: &Prompts) -> Value {
     step["args"]["maxItems"] = actions(request).values().map(Vec::len).max().unwrap_or(1).into();
     schema["properties"]["steps"]["maxItems"] = MOST_STEPS.into();
     schema
-}
-
-/// The JSON schema of an answer, for a model without prompts.
-pub(crate) fn earlier_schema() -> Value {
-    schema_with("reasoning")
 }
 
 /// `outline` is the key of the text that comes before the steps.
@@ -308,6 +270,7 @@ pub fn decode(text: &str, request: &Request) -> Result<Script, Vec<String>> {
 
 #[cfg(test)]
 mod tests {
+    use crate::Profile;
     use std::time::Duration;
 
     use super::*;
@@ -362,9 +325,9 @@ mod tests {
         let parts = vec![Allotted { text: "store the apple".into(), robots: vec!["robot1".into()] }];
         let mut asked = ScriptRequest { request: request(), parts };
         asked.request.objects[1].states.push("isOpen".to_owned());
-        let prompts = Prompts::built_in().expect("they can be read");
+        let prompts = Prompts::built_in(Profile::Large);
         let told = |bare| {
-            let wording = prompt::Wording { bare, ..Default::default() };
+            let wording = crate::Wording { bare, ..Default::default() };
             messages(&asked, &wording, &prompts, true)
                 .iter()
                 .map(|m| m["content"].to_string())

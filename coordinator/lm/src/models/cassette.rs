@@ -18,8 +18,7 @@ use lamma_chat::usage::PromptSize;
 use lamma_domains::records::{decode, records};
 use serde_json::Value;
 
-use super::earlier_cassettes::{self, EarlierRequest};
-use crate::prompting::format::Format;
+use super::stored::{self, EarlierRequest};
 use crate::prompting::objections::Dialogue;
 
 /// What came of a request.
@@ -128,22 +127,6 @@ struct Suitability {
     line: usize,
 }
 
-/// [`Replay::read`] reports a cassette that cannot be read.
-fn last_line(path: &Path) -> Option<Line> {
-    let text = decode(&unpacked(path).ok()?).ok()?;
-    records(&text).last()?.read().ok()
-}
-
-/// Whether a cassette was last written by a release up to 0.1.6.
-pub(crate) fn is_legacy(path: &Path) -> bool {
-    last_line(path).is_some_and(|line| line.lamma.is_none())
-}
-
-/// Whether a cassette was last written in a format up to 6.
-pub(crate) fn is_before_format_7(path: &Path) -> bool {
-    last_line(path).is_some_and(|line| line.format < Some(7))
-}
-
 /// Answers from a cassette alone.
 pub struct Replay {
     path: PathBuf,
@@ -152,8 +135,6 @@ pub struct Replay {
     asking: Option<Asking>,
     asked: Asked,
     model: Option<String>,
-    /// The format of its last request.
-    pub(crate) format: Format,
     /// The profile of its last request.
     pub(crate) profile: Option<String>,
     pub(crate) reasoning_effort: Option<String>,
@@ -161,10 +142,11 @@ pub struct Replay {
     pub(crate) temperature: f64,
     /// The user's own fields of its last request.
     pub(crate) extra: Extra,
-    prompts: Option<String>,
     /// What came of the last request.
     last: Option<Recorded>,
     other_prompt: Option<PromptSize>,
+    /// The last answer that was found was recorded with other checks.
+    predates_checks: bool,
 }
 
 impl Replay {
@@ -184,14 +166,13 @@ impl Replay {
             asking: None,
             asked: Asked::default(),
             model: None,
-            format: Format::V4,
             profile: None,
             reasoning_effort: None,
             temperature: 0.0,
             extra: Extra::default(),
-            prompts: None,
             last: None,
             other_prompt: None,
+            predates_checks: false,
         };
         for record in records(&text) {
             let line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
@@ -201,8 +182,7 @@ impl Replay {
     }
 
     fn add(&mut self, mut line: Line, number: usize) -> Result<(), &'static str> {
-        earlier_cassettes::mark_refusal(&mut line);
-        self.format = earlier_cassettes::format_of(&line).unwrap_or(self.format);
+        stored::convert(&mut line);
         let result = match (line.reply, line.error) {
             (Some(reply), None) => Ok(reply),
             (None, Some(error)) => Err(error),
@@ -213,7 +193,6 @@ impl Replay {
         self.reasoning_effort = setting("reasoning_effort").or(self.reasoning_effort.take());
         self.temperature = line.request["temperature"].as_f64().unwrap_or(self.temperature);
         self.extra = Extra::of_request(&line.request);
-        self.prompts = line.prompts.or(self.prompts.take());
         self.profile = line.profile;
 
         let earlier = self.entries.remove(&line.key);
@@ -224,12 +203,6 @@ impl Replay {
         let (request, question, format) = (Parts::of(&line.request), line.question, line.format);
         self.entries.insert(line.key, Entry { request, question, format, line: number, answers });
         Ok(())
-    }
-
-    /// The version of the questions that were recorded; `None` for a cassette of an early release, which
-    /// named no version.
-    pub fn prompts(&self) -> Option<&str> {
-        self.prompts.as_deref()
     }
 
     /// The model that was recorded.
@@ -262,6 +235,7 @@ impl Transport for Replay {
             let found = found.clone();
             let (again, entry) = (self.asked.before(&found) as usize, &self.entries[&found]);
             self.last = entry.answers.get(again).or(entry.answers.last()).cloned();
+            self.predates_checks = stored::predates_checks(entry.format);
             if !entry.request.has_prompt_of(&request) {
                 self.other_prompt = Some(entry.request.size);
             }
@@ -288,6 +262,10 @@ impl Transport for Replay {
     fn set_subject(&mut self, module: &'static str, subject: &Subject) {
         self.asking =
             Some(Asking { module, subject: subject.clone(), question: Question::new(module, subject) });
+    }
+
+    fn predates_checks(&self) -> bool {
+        self.predates_checks
     }
 
     fn other_prompt(&self) -> Option<PromptSize> {

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use lamma_chat::usage::{Ledger, Usage};
 
-use crate::household::{HouseholdAnswer, HouseholdRequest};
+use crate::Note;
+use crate::household::HouseholdRequest;
 use crate::prompting::setting::Setting;
 use crate::reading::stand_in::StandIn;
-use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
-use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest};
+use crate::{Answer, LanguageModel, LmError, Offline, Script, ScriptRequest};
 
 /// A model with the built-in model behind it.
 pub struct Fallback<M> {
@@ -40,7 +40,7 @@ impl<M: LanguageModel> Fallback<M> {
         Ok(match answer {
             Answer::Understood(mut decomposition) => {
                 self.failure = Some(note.clone());
-                decomposition.assumptions.insert(0, note);
+                decomposition.assumptions.insert(0, Note::remark(note));
                 Answer::Understood(decomposition)
             }
             Answer::Clarify(mut clarification) => {
@@ -62,21 +62,11 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         self.model.name()
     }
 
-    fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
+    fn decompose(&mut self, asked: &HouseholdRequest<'_>, cancel: &AtomicBool) -> Result<Answer, LmError> {
         self.failure = None;
-        self.model.decompose(request, cancel).or_else(|error| self.instead(error, self.offline.read(request)))
-    }
-
-    fn read_household(
-        &mut self,
-        asked: &HouseholdRequest<'_>,
-        cancel: &AtomicBool,
-    ) -> Result<HouseholdAnswer, LmError> {
-        self.failure = None;
-        self.model.read_household(asked, cancel).or_else(|error| {
-            let (answer, supplement) = self.offline.read_with_supplement(asked);
-            Ok((self.instead(error, answer)?, supplement))
-        })
+        self.model
+            .decompose(asked, cancel)
+            .or_else(|error| self.instead(error, self.offline.read_with_restrictions(asked)))
     }
 
     fn interpret(
@@ -84,17 +74,13 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
-        self.rank(request, cancel).map(Into::into)
-    }
-
-    fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
         self.failure = None;
-        let error = match self.model.rank(request, cancel) {
+        let error = match self.model.interpret(request, cancel) {
             Err(error) if !matches!(error, LmError::Cancelled | LmError::Configuration(_)) => error,
             result => return result,
         };
         let note = format!("{} failed ({error}); the built-in matcher was used", self.model.name());
-        let mut answer = self.offline.rank(request, cancel)?;
+        let mut answer = self.offline.interpret(request, cancel)?;
         self.failure = Some(note.clone());
         answer.note(note);
         Ok(answer)

@@ -6,14 +6,13 @@ use std::time::{Duration, Instant};
 
 use lamma_chat::usage::{Ledger, Usage};
 
+use crate::household::HouseholdRequest;
 use crate::household::built_in::subtasks::entry_in_short;
-use crate::household::{HouseholdAnswer, HouseholdRequest};
 use crate::prompting::setting::Setting;
 use crate::prompting::transcript::{Event, Observer, ReadSubtask, Reading};
 use crate::reading::stand_in::StandIn;
-use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Step, Vocabulary, WorldRequest};
-use crate::{Answer, Clarification, LanguageModel, LmError, Request, Script, ScriptRequest, Subtask};
+use crate::{Answer, Clarification, LanguageModel, LmError, Script, ScriptRequest, Subtask};
 
 /// A call that has been answered, or has failed.
 #[derive(Clone, Copy, Debug)]
@@ -40,7 +39,6 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> Overheard<F> {
     }
 
     /// Adds an observer of each reading and, for a chat model, of each prompt and answer.
-    #[doc(hidden)]
     #[must_use]
     pub fn observed_by(mut self, observer: Observer) -> Self {
         self.model.adjust(Setting::Observer(observer.clone()));
@@ -52,7 +50,7 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> Overheard<F> {
         instruction: &str,
         subtasks: Vec<ReadSubtask>,
         question: Option<&str>,
-        notes: &[String],
+        notes: &[impl ToString],
     ) {
         let Some(observer) = &self.observer else { return };
         let name = self.model.name();
@@ -63,7 +61,7 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> Overheard<F> {
             instruction: instruction.to_owned(),
             subtasks,
             question: question.map(String::from),
-            notes: notes.to_vec(),
+            notes: notes.iter().map(ToString::to_string).collect(),
         }));
     }
 
@@ -103,18 +101,10 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
         self.model.name()
     }
 
-    fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
-        self.call("decompose", |model| model.decompose(request, cancel))
-    }
-
-    fn read_household(
-        &mut self,
-        asked: &HouseholdRequest<'_>,
-        cancel: &AtomicBool,
-    ) -> Result<HouseholdAnswer, LmError> {
-        let answer = self.call("decompose", |model| model.read_household(asked, cancel))?;
+    fn decompose(&mut self, asked: &HouseholdRequest<'_>, cancel: &AtomicBool) -> Result<Answer, LmError> {
+        let answer = self.call("decompose", |model| model.decompose(asked, cancel))?;
         let instruction = &asked.request.instruction;
-        match &answer.0 {
+        match &answer {
             Answer::Understood(reading) => {
                 let subtasks = reading.subtasks.iter().map(of_household).collect();
                 self.report(instruction, subtasks, None, &reading.assumptions);
@@ -129,17 +119,13 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
-        self.rank(request, cancel).map(Into::into)
-    }
-
-    fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
-        let answer = self.call("decompose", |model| model.rank(request, cancel))?;
+        let answer = self.call("decompose", |model| model.interpret(request, cancel))?;
         match &answer {
-            Ranked::Understood(meaning) => {
+            Interpretation::Understood(meaning) => {
                 let subtasks = meaning.steps.iter().enumerate().map(of_world).collect();
                 self.report(request.instruction, subtasks, None, &meaning.assumptions);
             }
-            Ranked::Clarify(question, _) => self.report_question(request.instruction, question),
+            Interpretation::Clarify(question, _) => self.report_question(request.instruction, question),
         }
         Ok(answer)
     }

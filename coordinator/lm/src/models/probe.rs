@@ -40,7 +40,7 @@ pub struct Abilities {
 
 /// Asks the model that the options name, and waits so long at most.
 pub fn probe(options: &Options, patience: Duration) -> Result<Abilities, LmError> {
-    let mut model = chat(http(options)?, options)?.with_prompts(prompts(options)?);
+    let mut model = chat(http(options)?, options, prompts(options)?)?;
     let messages =
         vec![json!({"role": "user", "content": "Name one fruit. Answer with JSON: {\"fruit\": NAME}"})];
     let schema = json!({

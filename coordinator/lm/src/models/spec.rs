@@ -9,10 +9,9 @@ use lamma_chat::secret::without_secrets;
 use lamma_domains::records::decode;
 
 use crate::chat::{ChatModel, LONGEST};
-use crate::models::cassette::{Record, Replay, is_before_format_7, is_legacy};
+use crate::models::cassette::{Record, Replay};
 use crate::models::http::Http;
-use crate::prompting::format::Format;
-use crate::prompting::profile::{self, Profile, Style};
+use crate::prompting::profile::{self, Profile};
 use crate::prompting::setting::Setting;
 use crate::{Fallback, LanguageModel, LmError, Offline, Prompts, Wording};
 
@@ -98,15 +97,15 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
     match spec.split_once(':') {
         None if spec == "offline" => Ok(Box::new(offline)),
         None if spec == "openai" => {
-            Ok(backed(chat(http(options)?, options)?.with_prompts(prompts(options)?), offline, options))
+            Ok(backed(chat(http(options)?, options, prompts(options)?)?, offline, options))
         }
         Some(("record", file)) if !file.is_empty() => {
             let prompts = prompts(options)?;
             let record = Record::new(http(options)?, Path::new(file)).map_err(|error| {
                 LmError::Configuration(format!("--lm record: cannot write {file}: {error}"))
             })?;
-            let record = record.of_prompts(prompts.version()).of_profile(prompts.style.profile.stored());
-            Ok(backed(chat(record, options)?.with_prompts(prompts), offline, options))
+            let record = record.of_prompts(prompts.version()).of_profile(prompts.profile.stored());
+            Ok(backed(chat(record, options, prompts)?, offline, options))
         }
         Some(("replay", file)) if !file.is_empty() => {
             let replay = Replay::read(Path::new(file))
@@ -119,14 +118,10 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
                     "--lm replay: {file} names an unknown profile; record it again with --lm record:FILE"
                 ))
             })?;
-            let (by_modules, style) = (replay.prompts().is_some(), Style::new(replay.format, profile));
             let (reasoning_effort, temperature) = (replay.reasoning_effort.clone(), replay.temperature);
-            let mut model = chat(replay, &options)?;
+            let mut model = chat(replay, &options, prompts_of(&options, profile)?)?;
             model.client.reasoning_effort = reasoning_effort;
             model.client.temperature = (temperature != 0.0).then_some(temperature);
-            if by_modules {
-                model = model.with_prompts(prompts_of_style(&options, style)?);
-            }
             Ok(backed(model, offline, &options))
         }
         _ => Err(LmError::Configuration(format!(
@@ -135,35 +130,18 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
     }
 }
 
-/// Whether an experiment fails a run in which the model that `--lm` names leaves a part of its work undone. The built-in
-/// model is asked only to read. Releases up to 0.1.6 completed such work, and their cassettes replay to their results.
-#[doc(hidden)]
-pub fn must_answer_fully(spec: &str) -> bool {
-    match spec.split_once(':') {
-        Some(("replay", file)) => !is_legacy(Path::new(file)),
-        _ => spec != "offline",
-    }
-}
-
-/// Whether `--lm` names a cassette in which SMART-LLM's plans follow on LaMMA-P's modules, and not on its own stages.
-#[doc(hidden)]
-pub fn has_earlier_baseline(spec: &str) -> bool {
-    spec.strip_prefix("replay:").is_some_and(|file| is_before_format_7(Path::new(file)))
-}
-
 /// The questions, with the user's own in place of the built-in ones.
 pub(crate) fn prompts(options: &Options) -> Result<Prompts, LmError> {
     let profile = Profile::named(variable(profile::VARIABLE).as_deref()).map_err(LmError::Configuration)?;
-    prompts_of_style(options, Style::new(Format::Current, profile))
+    prompts_of(options, profile)
 }
 
-fn prompts_of_style(options: &Options, style: Style) -> Result<Prompts, LmError> {
-    let prompts = Prompts::of_style(style);
-    let prompts = match &options.prompts {
-        Some(folder) => prompts.and_then(|prompts| prompts.with_folder(folder)),
-        None => prompts,
-    };
-    prompts.map_err(LmError::Configuration)
+fn prompts_of(options: &Options, profile: Profile) -> Result<Prompts, LmError> {
+    let prompts = Prompts::built_in(profile);
+    match &options.prompts {
+        Some(folder) => prompts.with_folder(folder).map_err(LmError::Configuration),
+        None => Ok(prompts),
+    }
 }
 
 /// The model, with the built-in model as its fallback if the options ask for that.
@@ -219,11 +197,12 @@ pub(crate) fn http(options: &Options) -> Result<Http, LmError> {
 pub(crate) fn chat<T: crate::chat::Transport>(
     transport: T,
     options: &Options,
+    prompts: Prompts,
 ) -> Result<ChatModel<T>, LmError> {
     let model = options.model_name().ok_or_else(|| {
         LmError::Configuration("no model specified: set LAMMA_LM_MODEL or specify the model name".to_owned())
     })?;
-    let mut model = ChatModel::new(transport, model, options.repairs, options.seed)
+    let mut model = ChatModel::new(transport, model, options.repairs, options.seed, prompts)
         .worded(options.wording)
         .with_longest(options.longest)
         .with_budget(options.budget);

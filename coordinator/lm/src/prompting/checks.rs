@@ -37,7 +37,7 @@ impl Check {
         NAMES.into_iter().find(|(_, own)| own.eq_ignore_ascii_case(name)).map(|(check, _)| check)
     }
 
-    pub fn is_on(self) -> bool {
+    pub(crate) fn is_on(self) -> bool {
         SWITCHED_OFF.get().is_none_or(|off| !off.contains(&self))
     }
 

@@ -4,7 +4,7 @@ use lamma_chat::probability::{Distortion, Probabilities};
 use serde_json::Value;
 
 use super::checks::Check;
-use super::profile::Style;
+use super::profile::Profile;
 
 /// The beginning of the doubt about a forced entry.
 pub const UNSURE: &str = "the model has found no command that says just this";
@@ -20,8 +20,8 @@ pub fn unsure(probabilities: &Probabilities, needed: impl Fn(&str) -> f64) -> Op
 
 /// Whether a goal without words of its own is taken for a paraphrase. A server that drafts tokens hides how unsure the
 /// model was of exactly such a goal.
-pub fn may_paraphrase(style: Style, probabilities: &Probabilities) -> bool {
-    style.is_large() && probabilities.distortion != Some(Distortion::Drafted)
+pub fn may_paraphrase(profile: Profile, probabilities: &Probabilities) -> bool {
+    profile.is_large() && probabilities.distortion != Some(Distortion::Drafted)
 }
 
 /// The doubt about a list that has as many entries as its schema allows. A model that ends by repeating itself had no more to say.

@@ -3,7 +3,6 @@
 pub mod checks;
 pub mod doubts;
 pub mod examples;
-pub mod format;
 pub mod objections;
 pub mod order;
 pub mod profile;
@@ -12,3 +11,4 @@ pub mod refusal;
 pub mod schema;
 pub mod setting;
 pub mod transcript;
+pub mod wording;

@@ -51,7 +51,7 @@ impl Dialogue {
     }
 
     /// The lines of the system message and of the message that asks.
-    pub fn lines(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn lines(&self) -> impl Iterator<Item = &str> {
         self.system().lines().chain(self.said.lines())
     }
 }

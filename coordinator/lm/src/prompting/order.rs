@@ -51,52 +51,12 @@ pub fn text(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::household::{script, single_prompt as prompt};
-
-    /// The keys of a schema's properties, as they stand in its text.
-    fn keys(text: &str, of: &str) -> Vec<String> {
-        let start = text.find(of).unwrap_or_else(|| panic!("{of} is not in {text}")) + of.len();
-        let (mut depth, mut keys, mut rest) = (0, Vec::new(), &text[start..]);
-        while let Some(at) = rest.find(['{', '}', '"']) {
-            match &rest[at..=at] {
-                "{" => depth += 1,
-                "}" if depth == 1 => break,
-                "}" => depth -= 1,
-                _ => {
-                    let word = rest[at + 1..].split('"').next().unwrap_or_default();
-                    let end = at + word.len() + 2;
-                    if depth == 1 && rest[end..].starts_with(':') {
-                        keys.push(word.to_owned());
-                    }
-                    rest = &rest[end..];
-                    continue;
-                }
-            }
-            rest = &rest[at + 1..];
-        }
-        keys
-    }
+    use serde_json::json;
 
     #[test]
-    fn a_schema_keeps_the_order_in_which_its_keys_are_written() {
-        let sent = text(&prompt::schema());
-        assert_eq!(
-            keys(&sent, "\"properties\":"),
-            ["subtasks", "assumptions", "bans", "confidence", "question"]
-        );
-        let subtask = sent.split_once("\"items\":").expect("sub-tasks are a list").1;
-        let wanted = ["id", "text", "goal", "after", "robots", "lasting"];
-        assert_eq!(keys(subtask, "\"properties\":"), wanted);
-        let entry = subtask.split_once("\"items\":").expect("a goal is a list").1;
-        assert_eq!(keys(entry, "\"properties\":"), ["object", "contains", "is", "all", "same"]);
-        let ban = sent.split_once("\"bans\":").expect("there are bans").1;
-        assert_eq!(keys(ban, "\"properties\":"), ["skill", "object", "item"]);
-        let plan = text(&script::earlier_schema());
-        assert_eq!(keys(&plan, "\"properties\":"), ["reasoning", "steps"]);
-        assert_eq!(
-            serde_json::from_str::<Value>(&sent).expect("it is JSON"),
-            prompt::schema(),
-            "nothing is lost"
-        );
+    fn known_keys_come_in_the_order_in_which_they_are_written() {
+        let sent = text(&json!({"after": 0, "2": 0, "then": 0, "text": 0}));
+        let keys = Vec::from_iter(sent.split('"').skip(1).step_by(2));
+        assert_eq!(keys, ["text", "then", "after", "2"]);
     }
 }

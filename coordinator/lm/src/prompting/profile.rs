@@ -4,9 +4,7 @@
 //! every fact. A model of a few billion parameters misuses whatever it is told of and does not need, and has to be held to a
 //! list of legal commands. `tests/language/ablation.py` measures the checks of both profiles.
 
-use crate::prompting::format::Format;
-
-/// The environment variable that selects the profile. The released `Options` have no field for it.
+/// The environment variable that selects the profile.
 pub const VARIABLE: &str = "LAMMA_LM_PROFILE";
 
 /// The tokens that a large model's prompt may spend on facts.
@@ -15,7 +13,7 @@ const FACT_TOKENS: usize = 6000;
 /// The same in bytes. Lists of names have about three for each token.
 pub const FACT_BYTES: usize = 3 * FACT_TOKENS;
 
-/// The kind of model for which requests are built. Cassettes of earlier formats always have the small one.
+/// The kind of model for which requests are built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Profile {
     /// The prompt has the whole format and all facts that fit, and the schema lists no commands. Doubts about words become
@@ -34,26 +32,13 @@ impl Profile {
         }
     }
 
+    pub(crate) fn is_large(self) -> bool {
+        self == Self::Large
+    }
+
     /// Its name in a cassette, which leaves the default out.
-    pub fn stored(self) -> Option<String> {
+    pub(crate) fn stored(self) -> Option<String> {
         (self == Self::Small).then(|| "small".to_owned())
-    }
-}
-
-/// What decides the checks of an answer. The profile also decides the text of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Style {
-    pub format: Format,
-    pub profile: Profile,
-}
-
-impl Style {
-    pub fn new(format: Format, profile: Profile) -> Self {
-        Style { format, profile: if format < Format::Current { Profile::Small } else { profile } }
-    }
-
-    pub fn is_large(self) -> bool {
-        self.profile == Profile::Large
     }
 }
 

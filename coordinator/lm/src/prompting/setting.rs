@@ -1,4 +1,4 @@
-//! Settings of a chat model for which the released `Options` have no field.
+//! What a run changes in a chat model after it is made.
 
 use crate::prompting::transcript::Observer;
 

@@ -5,8 +5,8 @@ pub use lamma_chat::error::LmError;
 use lamma_domains::goal::GoalEntry;
 use serde::{Deserialize, Serialize};
 
-/// Begins each assumption that records a part of the instruction as ignored.
-pub const LEFT_OUT: &str = "this can be left out: ";
+use super::assumption::Note;
+use super::restrictions::{Ban, Restrictions};
 
 /// The longest instruction that is read without a chat model, in bytes.
 const LONGEST_INSTRUCTION: usize = 16 * 1024;
@@ -51,19 +51,6 @@ fn yes() -> bool {
     true
 }
 
-/// What nobody may do on the way.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Ban {
-    /// The skill, by its AI2-THOR name: `OpenObject`.
-    pub skill: String,
-    /// What it may not be done to: a type (each of them), or one object.
-    pub object: String,
-    /// If given, only putting this item into the object is forbidden.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub item: Option<String>,
-}
-
 /// A reading of the instruction.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Decomposition {
@@ -71,13 +58,17 @@ pub struct Decomposition {
     pub subtasks: Vec<Subtask>,
     /// What was taken for granted.
     #[serde(default)]
-    pub assumptions: Vec<String>,
+    pub assumptions: Vec<Note>,
     /// From 0 to 1.
     #[serde(default)]
     pub confidence: f64,
     /// What must not be done on the way.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub bans: Vec<Ban>,
+    #[serde(skip)]
+    pub restrictions: Restrictions,
+    #[serde(skip)]
+    pub provenance: Provenance,
 }
 
 /// Why no reading is good enough to act on.
@@ -100,4 +91,40 @@ pub enum Answer {
     Understood(Decomposition),
     /// Ask first.
     Clarify(Clarification),
+}
+
+impl Answer {
+    /// The reading that is understood, or else those that are offered.
+    pub fn readings(&self) -> &[Decomposition] {
+        match self {
+            Answer::Understood(reading) => std::slice::from_ref(reading),
+            Answer::Clarify(question) => &question.readings,
+        }
+    }
+
+    pub(crate) fn readings_mut(&mut self) -> &mut [Decomposition] {
+        match self {
+            Answer::Understood(reading) => std::slice::from_mut(reading),
+            Answer::Clarify(question) => &mut question.readings,
+        }
+    }
+}
+
+/// How a reading was made.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Provenance {
+    /// The instruction names none of the goals, and the built-in model has inferred them.
+    pub is_inferred: bool,
+    /// The goals are those of a situation in the user's lexicon.
+    pub is_defined: bool,
+    /// Every word was read by the grammar or as a plain command, and none by the network.
+    pub is_parsed: bool,
+    /// A chat model is scored alone, so its doubtful goals are carried out and counted.
+    pub is_scored: bool,
+    /// The instruction without its restrictions, as the built-in model has corrected and reworded it.
+    pub wording: Option<String>,
+    /// What a chat model says leads to no goal.
+    pub unused: Vec<String>,
+    /// The grammar has added a restriction that a chat model's answer lacks.
+    pub is_completed_by_grammar: bool,
 }

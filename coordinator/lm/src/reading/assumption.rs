@@ -1,14 +1,10 @@
 //! The kinds of assumption that decisions rest on, and their stored form.
 //!
-//! A mission holds each assumption as a typed [`Note`]. Journals and released types, which include the answer of every
-//! reader, hold it as one string. There, its kind is a tag before its text, and only this module converts between the
-//! two forms. The tags are a file format, and never change.
+//! Files hold a [`Note`] as one string, with its kind as a tag before its text. The tags are a file format, and never change.
 
 use std::fmt::{self, Display};
 
 use serde::{Deserialize, Serialize};
-
-use crate::reading::answer::LEFT_OUT;
 
 /// How a mission differs from its instruction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +29,7 @@ impl Assumption {
 
     fn tag(self) -> &'static str {
         match self {
-            Self::LeftOut => LEFT_OUT,
+            Self::LeftOut => "this can be left out: ",
             Self::OpenChoice => "the choice was left open: ",
             Self::Widened => "more is forbidden than was said: ",
             Self::Guessed => "this is a guess: ",
@@ -43,27 +39,12 @@ impl Assumption {
     }
 
     /// An assumption of this kind.
-    pub fn note(self, text: impl Into<String>) -> Note {
-        Note { kind: Some(self), text: text.into() }
-    }
-
-    /// The stored form of an assumption of this kind.
-    pub fn encode(self, text: impl Display) -> String {
-        format!("{}{text}", self.tag())
-    }
-
-    /// The kind and the text of a stored assumption. None for a mere remark.
-    pub fn decode(stored: &str) -> Option<(Self, &str)> {
-        Self::ALL.into_iter().find_map(|kind| Some((kind, stored.strip_prefix(kind.tag())?)))
-    }
-
-    /// The kind of a stored assumption.
-    pub fn of(stored: &str) -> Option<Self> {
-        Self::decode(stored).map(|(kind, _)| kind)
+    pub fn note(self, text: impl Display) -> Note {
+        Note { kind: Some(self), text: text.to_string() }
     }
 
     /// Whether the mission may be narrower than its instruction, so that a proof about it is none about the instruction.
-    pub fn narrows(self) -> bool {
+    pub(crate) fn narrows(self) -> bool {
         match self {
             Self::LeftOut | Self::Unused => false,
             Self::OpenChoice | Self::Widened | Self::Guessed | Self::Hint => true,
@@ -74,7 +55,6 @@ impl Assumption {
 /// One assumption of a mission. It is displayed and serialised in its stored form.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "String", into = "String")]
-#[non_exhaustive]
 pub struct Note {
     /// None for a mere remark, on which no decision rests.
     pub kind: Option<Assumption>,
@@ -89,7 +69,6 @@ impl Note {
     }
 
     /// The note as a line of a run's output.
-    #[doc(hidden)]
     pub fn in_words(&self) -> String {
         match (self.kind, self.text.strip_suffix(" taken")) {
             (Some(Assumption::OpenChoice), Some(chosen)) => {
@@ -103,16 +82,6 @@ impl Note {
     pub fn narrows(&self) -> bool {
         self.kind.is_some_and(Assumption::narrows)
     }
-
-    /// Reads the assumptions of a released type.
-    pub fn decode_all(stored: &[String]) -> Vec<Note> {
-        stored.iter().cloned().map(Note::from).collect()
-    }
-
-    /// Writes the assumptions of a released type.
-    pub fn encode_all(notes: &[Note]) -> Vec<String> {
-        notes.iter().map(Note::to_string).collect()
-    }
 }
 
 impl Display for Note {
@@ -123,10 +92,9 @@ impl Display for Note {
 
 impl From<String> for Note {
     fn from(stored: String) -> Self {
-        match Assumption::decode(&stored) {
-            Some((kind, text)) => kind.note(text),
-            None => Note::remark(stored),
-        }
+        let tagged =
+            Assumption::ALL.into_iter().find_map(|kind| Some(kind.note(stored.strip_prefix(kind.tag())?)));
+        tagged.unwrap_or_else(|| Note::remark(stored))
     }
 }
 
@@ -141,8 +109,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn assumptions_in_released_journals_keep_their_kinds() {
-        let released = [
+    fn assumptions_in_stored_journals_keep_their_kinds() {
+        let stored = [
             "this can be left out: x",
             "the choice was left open: x",
             "more is forbidden than was said: x",
@@ -150,9 +118,10 @@ mod tests {
             "the instruction is a hint: x",
             "nothing is done with the x",
         ];
-        assert_eq!(released.map(Assumption::decode), Assumption::ALL.map(|kind| Some((kind, "x"))));
-        assert_eq!(Assumption::ALL.map(|kind| kind.encode("x")), released);
-        assert_eq!(Assumption::of("\"this is a guess: x\" asks for nothing"), None);
+        let notes = Assumption::ALL.map(|kind| kind.note("x"));
+        assert_eq!(stored.map(|text| Note::from(text.to_owned())), notes);
+        assert_eq!(notes.map(String::from), stored);
+        assert_eq!(Note::from("\"this is a guess: x\" asks for nothing".to_owned()).kind, None);
     }
 
     #[test]

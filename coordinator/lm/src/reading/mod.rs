@@ -4,4 +4,5 @@ pub mod answer;
 pub mod assumption;
 pub mod rejection;
 pub mod request;
+pub mod restrictions;
 pub mod stand_in;

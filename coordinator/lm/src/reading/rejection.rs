@@ -1,6 +1,6 @@
 //! What the planner has rejected in a chat model's answer, and the stored form of its objection.
 //!
-//! The released `LanguageModel::object` and journals hold an objection as one string, so its kind is a tag before its
+//! Journals hold an objection as one string, so its kind is a tag before its
 //! text. The tag is a file format, and never changes.
 
 const ALLOCATION_TAG: &str = "your last allocation leads to no plan: ";
@@ -34,10 +34,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn objections_in_released_journals_keep_their_kinds() {
-        let released = ["x", "your last allocation leads to no plan: x"];
+    fn objections_in_stored_journals_keep_their_kinds() {
+        let stored = ["x", "your last allocation leads to no plan: x"];
         let kinds = [Rejection::Goals, Rejection::Allocation];
-        assert_eq!(released.map(Rejection::of), kinds);
-        assert_eq!(kinds.map(|kind| kind.encode("x")), released);
+        assert_eq!(stored.map(Rejection::of), kinds);
+        assert_eq!(kinds.map(|kind| kind.encode("x")), stored);
     }
 }

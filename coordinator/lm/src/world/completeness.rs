@@ -12,6 +12,7 @@ use std::ops::Range;
 use lamma_pddl::Name;
 
 use crate::Clarification;
+use crate::Note;
 use crate::reading::assumption::Assumption;
 use crate::world::words::{Word, words};
 use negations::Negation;
@@ -44,29 +45,29 @@ impl<A> Checked<A> {
         Checked { answer, omissions: Vec::new(), doubts: Vec::new() }
     }
 
-    pub fn map<B>(self, change: impl FnOnce(A) -> B) -> Checked<B> {
+    pub(crate) fn map<B>(self, change: impl FnOnce(A) -> B) -> Checked<B> {
         Checked { answer: change(self.answer), omissions: self.omissions, doubts: self.doubts }
     }
 
-    pub fn flaws(&self) -> usize {
+    pub(crate) fn flaws(&self) -> usize {
         self.omissions.len() + self.doubts.len()
     }
 
     /// What goes back to the model.
-    pub fn objections(&self) -> Vec<String> {
+    pub(crate) fn objections(&self) -> Vec<String> {
         let remedy = (!self.omissions.is_empty()).then(|| REMEDY.to_owned());
         self.doubts.iter().chain(&self.omissions).cloned().chain(remedy).collect()
     }
 
     /// The assumptions of a reading that is carried out all the same.
-    pub fn assumptions(&self) -> Vec<String> {
-        let left_out = self.omissions.iter().map(|omission| Assumption::LeftOut.encode(omission));
-        left_out.chain(self.doubts.iter().map(|doubt| Assumption::Guessed.encode(doubt))).collect()
+    pub(crate) fn assumptions(&self) -> Vec<Note> {
+        let left_out = self.omissions.iter().map(|omission| Assumption::LeftOut.note(omission));
+        left_out.chain(self.doubts.iter().map(|doubt| Assumption::Guessed.note(doubt))).collect()
     }
 
     /// The question for the user, if there is a reason for one. The unrequested goals of a model that `is_scored` are
     /// carried out, and counted.
-    pub fn question(&self, is_scored: bool) -> Option<Clarification> {
+    pub(crate) fn question(&self, is_scored: bool) -> Option<Clarification> {
         let doubts = self.doubts.iter().filter(|_| !is_scored);
         let not_understood = Vec::from_iter(self.omissions.iter().chain(doubts).cloned());
         let flaw = if self.omissions.is_empty() { "questionable" } else { "incomplete" };
@@ -152,7 +153,7 @@ impl Account {
     }
 
     /// Takes in words that need no part of the answer.
-    pub fn quote(&mut self, words: Vec<String>) {
+    pub(crate) fn quote(&mut self, words: Vec<String>) {
         self.quoted.extend(words);
     }
 
@@ -196,7 +197,7 @@ impl Account {
 
     /// A sentence for each deadline of a text that is neither listed nor in the answer. The words of these deadlines,
     /// such as "no later than", need nothing else afterwards.
-    pub fn missing_deadlines(&mut self, text: &str, deadlines: &[(Range<usize>, f64)]) -> Vec<String> {
+    pub(crate) fn missing_deadlines(&mut self, text: &str, deadlines: &[(Range<usize>, f64)]) -> Vec<String> {
         let (quoted, mut missing) = (self.quoted_in(text), Vec::new());
         for (bytes, time) in deadlines.iter().filter(|it| !quoted.iter().any(|own| overlap(own, &it.0))) {
             // "Before step 9" may be taken for 8 or 9.
@@ -215,7 +216,7 @@ impl Account {
     }
 
     /// A sentence for each negation of a text that is not listed and for which no part of the answer is left.
-    pub fn missing_negations(&self, text: &str, named: Naming<'_>) -> Vec<String> {
+    pub(crate) fn missing_negations(&self, text: &str, named: Naming<'_>) -> Vec<String> {
         let quoted = self.quoted_in(text);
         let mut negations = negations::find(text, named);
         negations.retain(|it| !quoted.iter().any(|bytes| bytes.contains(&it.bytes.start)));

@@ -5,11 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{
     Action, AssignOp, Atom, Comparison, Condition, Domain, Effect, GroundAtom, Term, TypedName,
 };
-use lamma_pddl::internal::{ground, substitute};
+use lamma_pddl::{Name, ground, substitute};
 
 use super::vocabulary::Vocabulary;
 

@@ -24,7 +24,6 @@ pub struct Described {
 
 /// Ground actions that must not occur.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Forbidden {
     /// The action schema.
     pub action: Name,
@@ -37,7 +36,7 @@ pub struct Forbidden {
 }
 
 impl Forbidden {
-    pub(crate) fn new(action: Name, args: Vec<Option<Name>>) -> Self {
+    pub fn new(action: Name, args: Vec<Option<Name>>) -> Self {
         Forbidden { action, args, described: BTreeMap::new(), is_too_wide: false }
     }
 }

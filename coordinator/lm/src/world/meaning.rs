@@ -14,6 +14,7 @@ use super::effects::{Literal, is_used_up, literals, undoes};
 use super::extent::Extent;
 use super::forbidden::Forbidden;
 use super::vocabulary::Vocabulary;
+use crate::Note;
 use crate::reading::answer::Clarification;
 use crate::reading::assumption::Assumption;
 
@@ -22,6 +23,15 @@ pub const MOST_GOALS: usize = 4096;
 
 /// A question offers at most so many readings.
 pub const MOST_READINGS: usize = 3;
+
+/// The answer to a [`WorldRequest`].
+#[derive(Clone, Debug, PartialEq)]
+pub enum Interpretation {
+    /// Act on this.
+    Understood(Meaning),
+    /// Ask first. The readings are ordered, the likeliest first.
+    Clarify(Clarification, Vec<Meaning>),
+}
 
 /// An instruction and the world that it is about.
 #[derive(Clone, Copy, Debug)]
@@ -40,7 +50,6 @@ pub struct WorldRequest<'a> {
 
 /// A sub-goal.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Step {
     /// The clause that asks for it.
     pub text: String,
@@ -53,37 +62,30 @@ pub struct Step {
     /// The robots named for it.
     pub robots: Vec<Name>,
     /// The time by which it is reached, counted from the start of the run.
-    #[doc(hidden)]
     pub deadline: Option<f64>,
     /// The robots to which a chat model allocates it.
-    #[doc(hidden)]
     pub allocated: Vec<Name>,
 }
 
 /// An understood instruction.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Meaning {
     /// The sub-goals.
     pub steps: Vec<Step>,
     /// The prohibitions.
     pub forbidden: Vec<Forbidden>,
     /// Conditions that hold now and must hold at all times.
-    #[doc(hidden)]
     pub invariants: Vec<Condition>,
     /// What was assumed or left out.
-    pub assumptions: Vec<String>,
+    pub assumptions: Vec<Note>,
     /// What a chat model says leads to no goal.
-    #[doc(hidden)]
     pub unused: Vec<String>,
     /// How often the mission is carried out, and how long its robots stay. Empty outside a standing team.
-    #[doc(hidden)]
     pub extent: Extent,
 }
 
 impl Meaning {
     /// The mission that a PDDL goal stands for: a step for each conjunct.
-    #[doc(hidden)]
     pub fn of_goal(goal: &Condition) -> Self {
         Self { steps: goal.conjuncts().into_iter().cloned().map(step).collect(), ..Self::default() }
     }
@@ -93,15 +95,6 @@ impl Meaning {
         self.forbidden
             .retain(|ban| seen.insert((ban.action.clone(), ban.args.clone(), ban.described.clone())));
     }
-}
-
-/// The answer to a [`WorldRequest`].
-#[derive(Clone, Debug, PartialEq)]
-pub enum Interpretation {
-    /// Act on this.
-    Understood(Meaning),
-    /// Ask first.
-    Clarify(Clarification),
 }
 
 /// A meaning under construction.
@@ -144,7 +137,12 @@ pub fn step(goal: Condition) -> Step {
 
 impl Draft {
     /// Adds a step for each conjunct, and returns their indices.
-    pub fn want(&mut self, goal: Condition, wanted: &Wanted<'_>, vocabulary: &Vocabulary) -> Range<usize> {
+    pub(crate) fn want(
+        &mut self,
+        goal: Condition,
+        wanted: &Wanted<'_>,
+        vocabulary: &Vocabulary,
+    ) -> Range<usize> {
         let start = self.meaning.steps.len();
         // The two bounds of a range must hold together.
         let is_range = goal.leaves().iter().all(|leaf| matches!(leaf, Condition::Compare(..)));
@@ -201,18 +199,22 @@ impl Draft {
     }
 
     /// The meaning, or a question that ends with `advice`.
-    pub fn finish(mut self, request: &WorldRequest<'_>, advice: impl FnOnce() -> String) -> Interpretation {
+    pub(crate) fn finish(
+        mut self,
+        request: &WorldRequest<'_>,
+        advice: impl FnOnce() -> String,
+    ) -> Interpretation {
         let restricts = !self.meaning.forbidden.is_empty() || !self.meaning.invariants.is_empty();
         let says_something = !self.meaning.steps.is_empty() || request.vocabulary.is_for_rule && restricts;
         let problem = if self.meaning.steps.len() > MOST_GOALS {
             format!("The instruction has more than {MOST_GOALS} sub-goals. Split it into smaller ones.")
         } else if says_something && (request.assume || self.gaps.is_empty()) {
-            self.meaning.assumptions.extend(self.gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
+            self.meaning.assumptions.extend(self.gaps.iter().map(|gap| Assumption::LeftOut.note(gap)));
             self.meaning.drop_repeated_prohibitions();
             if let Some(Forbidden { action, .. }) = self.meaning.forbidden.iter().find(|ban| ban.is_too_wide)
             {
                 self.meaning.assumptions.push(
-                    Assumption::Widened.encode(format!("{action}, even where it would not have that effect")),
+                    Assumption::Widened.note(format!("{action}, even where it would not have that effect")),
                 );
             }
             return Interpretation::Understood(self.meaning);
@@ -224,11 +226,9 @@ impl Draft {
         let mut understood: Vec<String> = self.meaning.steps.into_iter().map(|step| step.text).collect();
         understood.dedup();
         let question = format!("{problem} What should be done?{}", advice());
-        Interpretation::Clarify(Clarification {
-            question,
-            understood,
-            not_understood: self.gaps,
-            readings: Vec::new(),
-        })
+        Interpretation::Clarify(
+            Clarification { question, understood, not_understood: self.gaps, readings: Vec::new() },
+            Vec::new(),
+        )
     }
 }

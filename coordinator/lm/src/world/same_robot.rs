@@ -5,9 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, GroundAtom, Term, TypedName};
-use lamma_pddl::internal::{all, any, ground, substitute};
+use lamma_pddl::{Name, all, any, ground, substitute};
 
 use super::effects::{is_feasible, is_static, literals, mentions};
 use super::meaning::{MOST_GOALS, Step};
@@ -92,7 +91,7 @@ pub(super) struct Robots<'a> {
 
 impl Robots<'_> {
     /// `None` if the goal is no trip.
-    pub fn trip(&self, goal: &Condition) -> Option<Trip> {
+    pub(crate) fn trip(&self, goal: &Condition) -> Option<Trip> {
         let mut trip = Trip::new();
         let is_small = self.vocabulary.objects.size(goal) <= 16 * MOST_GOALS;
         (is_small && self.add_cases(goal, &mut trip) && !trip.is_empty()).then_some(trip)
@@ -128,7 +127,7 @@ impl Robots<'_> {
 
     /// Applies both rules to the steps of an instruction. `named` has the objects that it names. `may_order` says whether a
     /// step may be put after the clause before it.
-    pub fn assign(
+    pub(crate) fn assign(
         &self,
         steps: &mut [Step],
         named: &dyn Fn(&Name) -> bool,

@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use lamma_pddl::ast::{Domain, GroundAtom, Signature, TypedName};
-use lamma_pddl::internal::{Objects, State};
 use lamma_pddl::suggest::did_you_mean;
-use lamma_pddl::{Name, TimedLiteral};
+use lamma_pddl::{Name, Objects, State, TimedLiteral};
 use lamma_roles::{Role, Roles};
 
 use crate::LmError;
@@ -132,49 +131,42 @@ impl Vocabulary {
     }
 
     /// Adds the current value of each function.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_values(self, values: BTreeMap<GroundAtom, f64>) -> Self {
         Self { values, ..self }
     }
 
     /// Adds the problem's timed initial literals.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_timed_literals(self, timed: Vec<TimedLiteral>) -> Self {
         Self { timed, ..self }
     }
 
     /// Adds the unit of time, in which deadlines are counted from the start of the job.
-    #[doc(hidden)]
     #[must_use]
     pub fn at_start(self, time_unit: Option<Duration>) -> Self {
         Self { time_unit, ..self }
     }
 
     /// Marks the instruction as a standing rule, which may consist of prohibitions alone.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_rule(self) -> Self {
         Self { is_for_rule: true, ..self }
     }
 
     /// Has the grammar keep the descriptions in a rule. See [`Forbidden::described`](super::Forbidden::described).
-    #[doc(hidden)]
     #[must_use]
     pub fn keeping_descriptions(self) -> Self {
         Self { keeps_descriptions: true, ..self }
     }
 
     /// Marks the instruction as a mission of a standing team, whose `off_duty` robots take no work now.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_standing_team(self, off_duty: BTreeSet<Name>) -> Self {
         Self { is_for_standing_team: true, off_duty, ..self }
     }
 
     /// Adds the actions of each robot.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_abilities(self, abilities: BTreeMap<Name, Vec<Name>>) -> Self {
         Self { abilities, ..self }

@@ -59,7 +59,7 @@ impl Word {
         Word { text: text.to_owned(), stem: stem(text), span, senses: Arc::default() }
     }
 
-    pub fn senses(&self) -> &Senses {
+    pub(crate) fn senses(&self) -> &Senses {
         self.senses.get_or_init(|| Senses::of(&self.text, &self.stem))
     }
 
@@ -68,7 +68,7 @@ impl Word {
     }
 
     /// Whether it is a form of a word in a list.
-    pub fn is_form_of(&self, list: &str) -> bool {
+    pub(crate) fn is_form_of(&self, list: &str) -> bool {
         let is_it = |known: &str| known.get(..1) == self.stem.get(..1) && stem(known) == self.stem;
         self.is(list) || list.split(' ').any(is_it)
     }
@@ -78,12 +78,12 @@ impl Word {
     }
 
     /// Whether it is a number that was written in letters.
-    pub fn is_spelt_number(&self) -> bool {
+    pub(crate) fn is_spelt_number(&self) -> bool {
         self.number().is_some() && self.span.len() > self.text.len()
     }
 
     /// Whether it is "one" in letters, which may be a pronoun.
-    pub fn is_one(&self) -> bool {
+    pub(crate) fn is_one(&self) -> bool {
         self.text == "1" && self.span.len() == "one".len()
     }
 
@@ -93,27 +93,27 @@ impl Word {
         value.flatten().filter(|value: &f64| value.is_finite())
     }
 
-    pub fn is_participle(&self) -> bool {
+    pub(crate) fn is_participle(&self) -> bool {
         let is_regular =
             self.text.ends_with("ing") || self.text.ends_with("ed") && !self.text.ends_with("eed");
         is_regular && !self.stem.starts_with(&self.text)
     }
 
     /// Whether it is a form in "-ed". "Bed", "shed" and "feed" are not.
-    pub fn is_past(&self) -> bool {
+    pub(crate) fn is_past(&self) -> bool {
         let has_root = |root: &str| root.contains(['a', 'e', 'i', 'o', 'u', 'y']) || self.stem != self.text;
         !self.text.ends_with("eed") && self.text.strip_suffix("ed").is_some_and(has_root)
     }
 
-    pub fn is_irregular_past(&self) -> bool {
+    pub(crate) fn is_irregular_past(&self) -> bool {
         is_irregular_past(&self.text)
     }
 
-    pub fn is_past_participle(&self) -> bool {
+    pub(crate) fn is_past_participle(&self) -> bool {
         self.is_past() && self.stem != self.text || self.is_irregular_past()
     }
 
-    pub fn is_plural(&self) -> bool {
+    pub(crate) fn is_plural(&self) -> bool {
         self.text.ends_with('s') && !self.text.ends_with("ss") && self.text != self.stem || self.is("people")
     }
 }

@@ -4,9 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use lamma_lm::Profile;
+use lamma_lm::Prompts;
 use lamma_lm::cassette::{Record, Replay};
 use lamma_lm::{Answer, ChatModel, Fallback, LanguageModel, LmError, Offline, Options, from_spec};
 
+use crate::server::decompose;
 use crate::server::{Act, GOOD, Server, ask, assert_understood, refuses, request, says};
 
 #[test]
@@ -90,7 +93,7 @@ fn the_deadline_is_kept_by_a_server_that_never_answers() {
     let mut request = request();
     request.deadline = Duration::from_millis(200);
     let started = Instant::now();
-    let result = server.model(5).decompose(&request, &AtomicBool::new(false));
+    let result = decompose(&mut server.model(5), &request, &AtomicBool::new(false));
     assert!(matches!(result, Err(LmError::Deadline(_))), "{result:?}");
     assert!(started.elapsed() < Duration::from_secs(15), "it must not wait for the server");
 }
@@ -104,7 +107,7 @@ fn cancelling_ends_a_request_under_way() {
         std::thread::sleep(Duration::from_millis(100));
         setter.store(true, Ordering::Relaxed);
     });
-    assert!(matches!(server.model(0).decompose(&request(), &cancel), Err(LmError::Cancelled)));
+    assert!(matches!(decompose(&mut server.model(0), &request(), &cancel), Err(LmError::Cancelled)));
 }
 
 #[test]
@@ -144,7 +147,7 @@ fn nonsense_and_floods_are_refused_by_name() {
         (GOOD.replace("0.9", "7"), "confidence"),
     ];
     for (content, expected) in cases {
-        let errors = lamma_lm::decode::decode(&content, &request()).unwrap_err().join("; ");
+        let errors = lamma_lm::decode(&content, &request()).unwrap_err().join("; ");
         assert!(errors.contains(expected), "{expected:?} is not in {errors:?}");
     }
 }
@@ -191,7 +194,7 @@ fn the_embedded_default_steps_in_and_says_so() {
     match ask(&mut model) {
         Ok(Answer::Understood(decomposition)) => {
             assert!(
-                decomposition.assumptions[0].contains("built-in model"),
+                decomposition.assumptions[0].text.contains("built-in model"),
                 "{:?}",
                 decomposition.assumptions
             );
@@ -208,7 +211,8 @@ fn a_cassette_plays_back_what_was_recorded() {
     let _ = std::fs::remove_file(&path);
     let server = Server::start(Box::new(|_, _| says(GOOD)));
     let record = Record::new(server.http(0), &path).unwrap();
-    let recorded = ask(&mut ChatModel::new(record, "tiny".to_owned(), 2, 1)).unwrap();
+    let recorded =
+        ask(&mut ChatModel::new(record, "tiny".to_owned(), 2, 1, Prompts::built_in(Profile::Large))).unwrap();
     let text = std::fs::read_to_string(&path).unwrap();
     assert!(
         !text.contains("secret") && !text.contains("127.0.0.1"),
@@ -216,11 +220,11 @@ fn a_cassette_plays_back_what_was_recorded() {
     );
 
     let replay = Replay::read(&path).unwrap();
-    let mut model = ChatModel::new(replay, "tiny".to_owned(), 2, 1);
+    let mut model = ChatModel::new(replay, "tiny".to_owned(), 2, 1, Prompts::built_in(Profile::Large));
     assert_eq!(ask(&mut model).unwrap(), recorded);
     let mut other = request();
     other.instruction = "slice the apple".to_owned();
-    let error = model.decompose(&other, &AtomicBool::new(false)).unwrap_err();
+    let error = decompose(&mut model, &other, &AtomicBool::new(false)).unwrap_err();
     assert!(matches!(&error, LmError::Configuration(text) if text.contains("record")), "{error}");
 
     let options = Options { seed: 1, ..Options::default() };
@@ -235,9 +239,21 @@ fn a_question_that_came_twice_gets_its_answers_in_their_order() {
     let _ = std::fs::remove_file(&path);
     // The same wrong answer makes the same repair.
     let server = Server::start(Box::new(|number, _| says(if number <= 2 { "{}" } else { GOOD })));
-    let mut recording = ChatModel::new(Record::new(server.http(0), &path).unwrap(), "tiny".to_owned(), 2, 1);
+    let mut recording = ChatModel::new(
+        Record::new(server.http(0), &path).unwrap(),
+        "tiny".to_owned(),
+        2,
+        1,
+        Prompts::built_in(Profile::Small),
+    );
     let recorded = ask(&mut recording).unwrap();
-    let mut replaying = ChatModel::new(Replay::read(&path).unwrap(), "tiny".to_owned(), 2, 1);
+    let mut replaying = ChatModel::new(
+        Replay::read(&path).unwrap(),
+        "tiny".to_owned(),
+        2,
+        1,
+        Prompts::built_in(Profile::Small),
+    );
     assert_eq!(ask(&mut replaying).unwrap(), recorded);
     assert_eq!((recording.usage().requests, replaying.usage().requests), (3, 3));
     let _ = std::fs::remove_file(&path);
@@ -267,8 +283,7 @@ fn a_small_context_gets_a_smaller_allowance_for_the_answer() {
             Some("parts") => says(r#"{"parts": [{"text": "apple"}]}"#),
             _ => says(r#"{"1": [{"put": "Apple", "in": "Fridge"}]}"#),
         }));
-    let answer =
-        ask(&mut server.model(0).with_prompts(lamma_lm::Prompts::built_in().expect("they are built in")));
+    let answer = ask(&mut server.model_of(Profile::Large, 0));
     assert!(matches!(answer, Ok(Answer::Understood(_))), "{answer:?}");
     let allowed: Vec<_> = server.requests().iter().map(|(_, body)| body["max_tokens"].clone()).collect();
     assert_eq!(allowed, [4096, 2048, 1024, 1024]);
@@ -281,7 +296,7 @@ fn an_azure_deployment_gets_its_query_and_key_and_a_filtered_prompt_is_sent_once
     }));
     let http =
         lamma_lm::http::Http::new(&format!("{}?api-version=1", server.url), Some("secret".into()), 2, 1);
-    let answer = ask(&mut ChatModel::new(http, "tiny".into(), 2, 1));
+    let answer = ask(&mut ChatModel::new(http, "tiny".into(), 2, 1, Prompts::built_in(Profile::Small)));
     assert!(matches!(answer, Ok(Answer::Clarify(_))), "{answer:?}");
     let [(head, _)] = &server.requests()[..] else { panic!("one request") };
     assert!(
@@ -331,6 +346,9 @@ fn a_server_that_counts_too_few_prompt_tokens_is_suspected_of_cutting() {
             answers(serde_json::json!({"choices": [{"message": {"content": GOOD}}], "usage": usage}))
         }));
         let Ok(Answer::Understood(answer)) = ask(&mut server.model(0)) else { panic!("not understood") };
-        assert_eq!(answer.assumptions.iter().any(|note| note.contains("may have truncated")), is_cut);
+        assert_eq!(
+            answer.assumptions.iter().any(|note| note.to_string().contains("may have truncated")),
+            is_cut
+        );
     }
 }

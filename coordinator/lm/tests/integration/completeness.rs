@@ -6,9 +6,12 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use lamma_domains::seed::Seed;
+use lamma_lm::Profile;
 use lamma_lm::chat::{Reply, Transport, TransportError};
-use lamma_lm::internal::{Constraints, HouseholdRequest};
-use lamma_lm::{Answer, ChatModel, LanguageModel, LmError, ObjectView, Prompts, Request, RobotView};
+use lamma_lm::{
+    Answer, ChatModel, Constraints, HouseholdRequest, LanguageModel, LmError, ObjectView, Prompts, Request,
+    RobotView,
+};
 use lamma_pddl::parse_condition;
 use lamma_tiers::{Tier, in_both_tiers};
 use serde_json::{Value, json};
@@ -52,8 +55,7 @@ impl Transport for Scripted {
 }
 
 pub fn model(answer: Value) -> ChatModel<Scripted> {
-    ChatModel::new(Scripted(answer), "scripted".into(), 0, 0)
-        .with_prompts(Prompts::for_small_models().expect("built in"))
+    ChatModel::new(Scripted(answer), "scripted".into(), 0, 0, Prompts::built_in(Profile::Small))
 }
 
 /// What comes of each answer to an instruction in the household. The grammar reads that only once.
@@ -62,7 +64,7 @@ fn household(request: Request) -> impl Fn(Value) -> Result<Answer, LmError> {
     move |answer| {
         let asked =
             HouseholdRequest { request: &request, constraints: &constraints, fixtures: &[], planner: None };
-        Ok(model(answer).read_household(&asked, &AtomicBool::new(false))?.0)
+        model(answer).decompose(&asked, &AtomicBool::new(false))
     }
 }
 

@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
-use lamma_lm::internal::Constraints;
-use lamma_lm::{Answer, Offline, Request, RobotView, Subtask};
+use lamma_lm::{Answer, Constraints, Offline, Request, RobotView, Subtask};
 
 fn entry(goal: &GoalEntry) -> String {
     let state = |(property, value): (&String, &PropertyValue)| match value {

@@ -2,10 +2,12 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
+use crate::server::decompose;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use lamma_domains::robots::SKILLS;
+use lamma_lm::Profile;
 use lamma_lm::chat::{Reply, Transport, TransportError};
 use lamma_lm::{ChatModel, LanguageModel, Prompts, Request, RobotView, ScriptRequest};
 use serde_json::{Value, json};
@@ -25,7 +27,7 @@ impl Transport for Listener {
 }
 
 fn model(prompts: Prompts) -> ChatModel<Listener> {
-    ChatModel::new(Listener::default(), "tiny".into(), 0, 0).with_prompts(prompts)
+    ChatModel::new(Listener::default(), "tiny".into(), 0, 0, prompts)
 }
 
 fn conforms(value: &Value, schema: &Value, root: &Value) -> bool {
@@ -83,9 +85,13 @@ fn in_every_scene_each_example_fits_its_schema() {
             assume: false,
             deadline: Duration::from_secs(600),
         };
-        let prompts = if number % 4 < 2 { Prompts::built_in() } else { Prompts::for_small_models() };
-        let mut model = model(prompts.unwrap());
-        drop(model.decompose(&request, &go_on));
+        let prompts = if number % 4 < 2 {
+            Prompts::built_in(Profile::Large)
+        } else {
+            Prompts::built_in(Profile::Small)
+        };
+        let mut model = model(prompts);
+        drop(decompose(&mut model, &request, &go_on));
         drop(model.order(&["a".into(), "b".into(), "c".into()], &|_| Vec::new(), request.deadline, &go_on));
         drop(model.write(&ScriptRequest { request, parts: Vec::new() }, &|_| Vec::new(), &go_on));
         for body in &model.transport().0 {
@@ -117,7 +123,7 @@ fn enum_values(schema: &Value) -> usize {
 #[test]
 fn the_schema_for_many_plans_keeps_within_what_services_take() {
     for (plans, values) in [(3, 9), (40, 40), (400, 0)] {
-        let mut model = model(Prompts::built_in().unwrap());
+        let mut model = model(Prompts::built_in(Profile::Large));
         drop(model.order(
             &vec![String::new(); plans],
             &|_| Vec::new(),

@@ -5,39 +5,14 @@
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use lamma_lm::Profile;
+use lamma_lm::Prompts;
 use lamma_lm::cassette::Record;
 use lamma_lm::{Answer, ChatModel, Fallback, LanguageModel, LmError, Offline};
 use serde_json::{Value, json};
 
+use crate::server::decompose;
 use crate::server::{Act, GOOD, Server, ask, assert_understood, refuses, request, says};
-
-/// A server that holds its model to a schema has it write the keys in the schema's order: what comes before a key that
-/// is written already is lost.
-fn in_the_order_of_the_schema(request: &str, wished: &[(&str, &str)]) -> String {
-    let properties = request.split_once("\"schema\":").expect("a schema is sent").1;
-    let (mut last, mut written) = (0, Vec::new());
-    for (key, value) in wished {
-        let place = properties.find(&format!("\"{key}\":")).filter(|place| *place >= last);
-        if let Some(place) = place {
-            last = place;
-            written.push(format!("\"{key}\":{value}"));
-        }
-    }
-    format!("{{{}}}", written.join(","))
-}
-
-#[test]
-fn a_ban_outlives_a_grammar() {
-    let server = Server::start(Box::new(|_, _| says("{\"question\":\"?\"}")));
-    let _ = ask(&mut server.model(0));
-    let subtasks = r#"[{"id":"s1","text":"apple","goal":[{"object":"Fridge","contains":["Apple"]}]}]"#;
-    let bans = r#"[{"skill":"SliceObject","object":"Apple"}]"#;
-    let asked = server.requests()[0].0.clone();
-    let answer = in_the_order_of_the_schema(&asked, &[("subtasks", subtasks), ("bans", bans)]);
-    let server = Server::start(Box::new(move |_, _| says(&answer)));
-    let Ok(Answer::Understood(decomposition)) = ask(&mut server.model(0)) else { panic!("it is an answer") };
-    assert_eq!((decomposition.subtasks.len(), decomposition.bans.len()), (1, 1));
-}
 
 fn finishes(finish: &str, message: Value) -> Act {
     let body = json!({
@@ -166,8 +141,8 @@ fn silence_is_not_recorded_as_an_answer() {
         let record = Record::new(server.http(0), &path).unwrap();
         let mut request = request();
         request.deadline = Duration::from_millis(300);
-        let mut model = ChatModel::new(record, "tiny".to_owned(), 2, 1);
-        let result = model.decompose(&request, &AtomicBool::new(false));
+        let mut model = ChatModel::new(record, "tiny".to_owned(), 2, 1, Prompts::built_in(Profile::Small));
+        let result = decompose(&mut model, &request, &AtomicBool::new(false));
         assert!(matches!(result, Err(LmError::Deadline(_) | LmError::Endpoint(_))), "{result:?}");
     }
     assert_eq!(std::fs::read_to_string(&path).unwrap(), "");

@@ -5,11 +5,10 @@ use std::time::Duration;
 
 use lamma_domains::goal::{Content, PropertyValue};
 use lamma_lm::http::Http;
-use lamma_lm::{
-    Answer, ChatModel, Decomposition, LanguageModel, ObjectView, Prompts, Request, RobotView, Wording,
-};
+use lamma_lm::{Answer, ChatModel, Decomposition, LanguageModel, ObjectView, Request, RobotView, Wording};
 use serde_json::{Value, json};
 
+use crate::server::decompose;
 use crate::server::{Act, Server, refuses, says};
 
 fn kitchen(instruction: &str) -> Request {
@@ -53,11 +52,11 @@ fn server(answer: impl Fn(&str, usize) -> String + Send + 'static) -> Server {
 }
 
 fn model(server: &Server, wording: Wording) -> ChatModel<Http> {
-    server.model(0).worded(wording).with_prompts(Prompts::for_small_models().expect("they can be read"))
+    server.model(0).worded(wording)
 }
 
 fn understood(model: &mut dyn LanguageModel, request: &Request) -> Decomposition {
-    match model.decompose(request, &AtomicBool::new(false)) {
+    match decompose(model, request, &AtomicBool::new(false)) {
         Ok(Answer::Understood(told)) => told,
         other => panic!("not understood: {other:?}"),
     }
@@ -75,7 +74,11 @@ fn the_item_of_a_ban_is_not_passed_over() {
     let told =
         understood(&mut model(&server, Wording::default()), &kitchen("light off, no apple in the fridge"));
     assert_eq!(told.bans[0].item.as_deref(), Some("Apple"));
-    assert!(told.assumptions.iter().all(|note| !note.contains("apple")), "{:?}", told.assumptions);
+    assert!(
+        told.assumptions.iter().all(|note| !note.to_string().contains("apple")),
+        "{:?}",
+        told.assumptions
+    );
 }
 
 #[test]
@@ -169,7 +172,7 @@ fn bans_are_kept_and_a_question_goes_to_the_person() {
     let mut model = model(&server, Wording::default());
     let told = understood(&mut model, &kitchen("Apples in the fridge, and nobody opens it"));
     assert_eq!((told.bans[0].skill.as_str(), told.bans[0].object.as_str()), ("OpenObject", "Fridge"));
-    let asked = model.decompose(&kitchen("Put it away"), &AtomicBool::new(false));
+    let asked = decompose(&mut model, &kitchen("Put it away"), &AtomicBool::new(false));
     assert!(matches!(asked, Ok(Answer::Clarify(question)) if question.question == "Which apple?"));
 }
 
@@ -179,8 +182,11 @@ fn a_grammar_leaves_a_way_to_say_what_the_room_lacks() {
         "parts" => PARTS.into(),
         _ => FACTS.replace(r#""make": "LightSwitch", "be": "off""#, r#""ask": "Which lamp?""#),
     });
-    let asked = model(&server, Wording::default())
-        .decompose(&kitchen("Apples away, lamp off"), &AtomicBool::new(false));
+    let asked = decompose(
+        &mut model(&server, Wording::default()),
+        &kitchen("Apples away, lamp off"),
+        &AtomicBool::new(false),
+    );
     assert!(matches!(asked, Ok(Answer::Clarify(question)) if question.question == "Which lamp?"));
     assert!(server.requests()[1].1["response_format"].to_string().contains(r#""required":["ask"]"#));
 }
@@ -246,7 +252,7 @@ fn a_campaign_of_ill_servers_ends_in_words() {
         let mut request = kitchen("Apples in the fridge");
         request.deadline = Duration::from_millis(400);
         let mut model = model(&server, Wording::default()).with_budget(Some(20_000));
-        let error = model.decompose(&request, &AtomicBool::new(false)).expect_err(wanted).to_string();
+        let error = decompose(&mut model, &request, &AtomicBool::new(false)).expect_err(wanted).to_string();
         assert!(error.contains(wanted) || error.contains("no answer within"), "{wanted}: {error}");
         let usage = model.usage();
         assert!(usage.prompt_tokens + usage.completion_tokens <= 20_000, "{usage:?}");

@@ -81,7 +81,7 @@ fn who_is_named_for_something_is_told() {
     let said = "robot9, switch off the light";
     assert!(asked(said, "FloorPlan6").question.contains("there is no robot9"));
     let Answer::Understood(absent) = answer(said, room("FloorPlan6"), true) else { panic!("{said}") };
-    assert!(absent.assumptions.iter().any(|a| a.contains("there is no robot9")), "{absent:?}");
+    assert!(absent.assumptions.iter().any(|a| a.to_string().contains("there is no robot9")), "{absent:?}");
     assert!(absent.subtasks[0].robots.is_empty());
 }
 
@@ -143,7 +143,7 @@ fn the_drawer_that_is_filled_is_the_one_that_is_closed() {
 #[test]
 fn what_is_passed_over_is_said_though_it_has_a_short_name() {
     let told = understood("Slice the tomato near the sponge.");
-    assert!(told.assumptions.iter().any(|said| said.contains("dish sponge")), "{told:?}");
+    assert!(told.assumptions.iter().any(|said| said.to_string().contains("dish sponge")), "{told:?}");
 }
 
 #[test]
@@ -266,23 +266,6 @@ fn a_destination_is_not_taken_for_a_source() {
     let said = "Wash the fork and the spoon and put everything on the side table to dry";
     let told = format!("{:?}", answer(said, room("FloorPlan3"), true));
     assert!(told.contains("SideTable") && !told.contains("Lettuce"), "{told}");
-}
-
-#[test]
-#[allow(deprecated)]
-fn the_look_ups_of_the_first_release_work() {
-    let (offline, said) = (Offline::new().expect("it is built in"), "Wash the cup and open the refrigerator");
-    let gloss = offline.gloss(said);
-    assert!(gloss.types.contains("Fridge") && gloss.properties.iter().eq(["isDirty", "isOpen"]), "{gloss:?}");
-    let request = Request {
-        instruction: said.into(),
-        objects: room("FloorPlan6"),
-        robots: Vec::new(),
-        assume: false,
-        deadline: Duration::ZERO,
-    };
-    let [cup] = &offline.loose_nouns(&request)[..] else { panic!("only the cup is ambiguous") };
-    assert!(cup.kinds[..2] == ["Cup", "Mug"] && cup.clues.before.contains("wash"), "{cup:?}");
 }
 
 #[test]

@@ -8,8 +8,11 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use lamma_lm::Profile;
+use lamma_lm::Prompts;
 use lamma_lm::http::Http;
 use lamma_lm::{Answer, ChatModel, LanguageModel, LmError, ObjectView, Request, RobotView};
+use lamma_lm::{Constraints, HouseholdRequest};
 use serde_json::{Value, json};
 
 /// What the server does with the n-th request.
@@ -59,7 +62,11 @@ impl Server {
     }
 
     pub fn model(&self, retries: u32) -> ChatModel<Http> {
-        ChatModel::new(self.http(retries), "tiny".to_owned(), 2, 1)
+        self.model_of(Profile::Small, retries)
+    }
+
+    pub fn model_of(&self, profile: Profile, retries: u32) -> ChatModel<Http> {
+        ChatModel::new(self.http(retries), "tiny".to_owned(), 2, 1, Prompts::built_in(profile))
     }
 }
 
@@ -138,7 +145,15 @@ pub fn request() -> Request {
 }
 
 pub fn ask(model: &mut dyn LanguageModel) -> Result<Answer, LmError> {
-    model.decompose(&request(), &AtomicBool::new(false))
+    decompose(model, &request(), &AtomicBool::new(false))
+}
+
+pub fn decompose(
+    model: &mut dyn LanguageModel,
+    request: &Request,
+    cancel: &AtomicBool,
+) -> Result<Answer, LmError> {
+    model.decompose(&HouseholdRequest::new(request, &Constraints::of(request)), cancel)
 }
 
 #[track_caller]

@@ -1,7 +1,6 @@
 //! A chat model's goals against the words of the instruction. Sentences and answers are model-written.
 
-use lamma_lm::LanguageModel;
-use lamma_lm::internal::Setting;
+use lamma_lm::{LanguageModel, Setting};
 use serde_json::json;
 
 use crate::completeness::model;
@@ -12,8 +11,9 @@ fn doubts(world: &World, said: &str, goals: &str) -> Vec<String> {
     let mut model = model(json!({"steps": [{"text": said, "goal": Vec::from_iter(goals.split("; "))}]}));
     model.adjust(Setting::WithoutSecondReader);
     let mut notes = world.ask(&mut model, said, true).expect(said).assumptions;
-    notes.retain(|note| note.contains("does not ask for") || note.contains("nothing in this world"));
     notes
+        .retain(|note| note.text.contains("does not ask for") || note.text.contains("nothing in this world"));
+    notes.into_iter().map(String::from).collect()
 }
 
 fn warehouse() -> World {

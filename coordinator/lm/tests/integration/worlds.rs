@@ -5,9 +5,8 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_domains::seed::Seed;
-use lamma_lm::internal::{Extent, Heard, Ranked, Stay, Times, read, read_back};
 use lamma_lm::world::{Forbidden, Interpretation, Meaning, Step, Vocabulary, WorldRequest};
-use lamma_lm::{LanguageModel, Offline};
+use lamma_lm::{Extent, Heard, LanguageModel, Offline, Stay, Times, read, read_back};
 use lamma_pddl::ast::{Condition, GroundAtom, Init, TypedName};
 use lamma_pddl::{Source, parse_condition, parse_domain, parse_problem};
 use lamma_tiers::{Tier, in_both_tiers};
@@ -83,7 +82,7 @@ impl World {
             WorldRequest { vocabulary, facts, instruction, assume, deadline: Duration::from_secs(900) };
         match model.interpret(&request, &AtomicBool::new(false)).map_err(|error| error.to_string())? {
             Interpretation::Understood(meaning) => Ok(meaning),
-            Interpretation::Clarify(asked) => Err(asked.question),
+            Interpretation::Clarify(asked, _) => Err(asked.question),
         }
     }
 
@@ -231,9 +230,13 @@ impl World {
             assume: false,
             deadline: Duration::from_secs(900),
         };
-        match model.rank(&request, &AtomicBool::new(false)).map_err(|it| it.to_string())?.extended(&request) {
-            Ranked::Understood(meaning) => Ok((read_back(&meaning, vocabulary, facts), meaning)),
-            Ranked::Clarify(asked, _) => Err(asked.question),
+        match model
+            .interpret(&request, &AtomicBool::new(false))
+            .map_err(|it| it.to_string())?
+            .extended(&request)
+        {
+            Interpretation::Understood(meaning) => Ok((read_back(&meaning, vocabulary, facts), meaning)),
+            Interpretation::Clarify(asked, _) => Err(asked.question),
         }
     }
 }
@@ -321,10 +324,10 @@ fn in_a_run_a_chat_answer_that_drops_a_repetition_is_only_offered() {
     let instruction = "Bung keg 2 three times";
     let request =
         WorldRequest { vocabulary, facts, instruction, assume: false, deadline: Duration::from_secs(900) };
-    let answer = server.model(0).rank(&request, &AtomicBool::new(false)).expect("an answer");
-    let Ranked::Clarify(asked, offered) = answer.extended(&request) else { panic!("it is acted on") };
+    let answer = server.model(0).interpret(&request, &AtomicBool::new(false)).expect("an answer");
+    let Interpretation::Clarify(asked, offered) = answer.extended(&request) else { panic!("it is acted on") };
     assert!(asked.question.contains("\"three times\""), "{asked:?}");
-    assert!(offered[0].assumptions.iter().any(|it| it.contains("only once")), "{offered:?}");
+    assert!(offered[0].assumptions.iter().any(|it| it.to_string().contains("only once")), "{offered:?}");
 }
 
 #[test]
@@ -629,7 +632,8 @@ fn a_question_quotes_the_clause_and_shows_sentences_that_work() {
     assert!(examples.iter().all(|example| question.contains(example) && farm.read(example).is_ok()));
     let assumed = farm.ask(&mut offline(), said, true).expect(said);
     assert!(
-        goals(&assumed) == "(weighed t1)" && assumed.assumptions[0].contains("left out: \"mop the floor\"")
+        goals(&assumed) == "(weighed t1)"
+            && assumed.assumptions[0].to_string().contains("left out: \"mop the floor\"")
     );
 }
 

@@ -46,7 +46,7 @@ type Waits = Vec<Vec<usize>>;
 
 impl Plans {
     /// The team's plan in the order that the model tells, or else in the order that the plans have.
-    pub fn as_told(
+    pub(crate) fn as_told(
         &self,
         ask: impl FnOnce(&[String], &dyn Fn(&[Vec<usize>]) -> Vec<String>) -> Result<Waits, String>,
     ) -> Result<Combination, String> {
@@ -116,7 +116,7 @@ impl Plans {
     }
 
     /// The plans as they are, ordered only where they must be.
-    pub fn side_by_side(&self, model: &Model) -> Result<TeamPlan, String> {
+    pub(crate) fn side_by_side(&self, model: &Model) -> Result<TeamPlan, String> {
         let Plans { team, merger, packages, goal } = self;
         let goal = model.interpreter.ground_condition(goal).map_err(|e| e.to_string())?;
         let orderings = asked_order(&model.interpreter, merger, packages)?;

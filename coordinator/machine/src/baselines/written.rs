@@ -15,8 +15,7 @@ use lamma_planning::plan::allocation::Allocation;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act, world_state};
 use lamma_planning::proof::bound::makespan_lower_bound;
 use lamma_planning::team::Team;
-use lamma_protocol::internal::Step;
-use lamma_protocol::message::{Act, Gate};
+use lamma_protocol::message::{Act, Gate, Step};
 use lamma_protocol::{AgentId, StepIndex};
 use serde::{Deserialize, Serialize};
 

@@ -8,8 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::marked;
-use lamma_pddl::{Name, parse_ground_atom};
+use lamma_pddl::{Name, marked, parse_ground_atom};
 use lamma_planner::{Literal, WorldState};
 
 #[derive(Debug, Default)]
@@ -51,7 +50,7 @@ impl FactTable {
         self.entries.len()
     }
 
-    pub fn holding(&self) -> &BTreeSet<GroundAtom> {
+    pub(crate) fn holding(&self) -> &BTreeSet<GroundAtom> {
         &self.state.facts
     }
 
@@ -62,28 +61,28 @@ impl FactTable {
     }
 
     /// A counter that rises whenever a fact of this predicate becomes true or false.
-    pub fn changes_of(&self, predicate: &Name) -> u64 {
+    pub(crate) fn changes_of(&self, predicate: &Name) -> u64 {
         self.changes.get(predicate).copied().unwrap_or(0)
     }
 
     /// The fact with this bit, and whether it holds.
-    pub fn literal(&self, bit: u32) -> Option<Literal> {
+    pub(crate) fn literal(&self, bit: u32) -> Option<Literal> {
         let (_, entry) = self.entries.get(bit as usize).filter(|(_, entry)| !entry.is_marker)?;
         Some(Literal { atom: entry.fact.clone()?, holds: entry.holds })
     }
 
-    pub fn unknown(&self) -> &BTreeSet<GroundAtom> {
+    pub(crate) fn unknown(&self) -> &BTreeSet<GroundAtom> {
         &self.unknown
     }
 
     /// Takes the facts from the bit `first` on, unless that would leave a gap.
-    pub fn extend(&mut self, first: usize, texts: &[String]) {
+    pub(crate) fn extend(&mut self, first: usize, texts: &[String]) {
         let Some(known) = self.len().checked_sub(first) else { return };
         self.entries.extend(texts.iter().skip(known).map(|text| (text.clone(), Entry::new(text))));
     }
 
     /// Takes a table in which the facts have other bits. As far as they have kept their order, no fact is looked up.
-    pub fn renumber(&mut self, texts: Vec<String>) {
+    pub(crate) fn renumber(&mut self, texts: Vec<String>) {
         let mut old =
             std::mem::replace(&mut self.entries, Vec::with_capacity(texts.len())).into_iter().peekable();
         let mut skipped = BTreeMap::new();
@@ -104,7 +103,7 @@ impl FactTable {
     }
 
     /// Takes the bits of a frame.
-    pub fn follow(&mut self, words: &[u64]) {
+    pub(crate) fn follow(&mut self, words: &[u64]) {
         self.bits.resize(self.entries.len().div_ceil(64), 0);
         for index in 0..self.bits.len() {
             let mut flipped = self.bits[index] ^ words.get(index).copied().unwrap_or(0);

@@ -20,7 +20,7 @@ impl Members {
         Members { roster: Roster::new(members), channels: BTreeSet::new() }
     }
 
-    pub fn set_channels(&mut self, channels: impl Iterator<Item = usize>) {
+    pub(crate) fn set_channels(&mut self, channels: impl Iterator<Item = usize>) {
         self.channels = channels.map(|member| AgentId(member as u16)).collect();
     }
 
@@ -46,7 +46,7 @@ impl Members {
         self.channels.contains(&agent) && self.channels.first() != Some(&agent)
     }
 
-    pub fn living_robots(&self) -> impl Iterator<Item = AgentId> + '_ {
+    pub(crate) fn living_robots(&self) -> impl Iterator<Item = AgentId> + '_ {
         self.alive().filter(|agent| !self.channels.contains(agent))
     }
 }

@@ -18,8 +18,7 @@ use std::sync::Arc;
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::Part;
 use lamma_planning::team::Team;
-use lamma_protocol::internal::{AddedRobot, OperatorInput};
-use lamma_protocol::message::Share;
+use lamma_protocol::message::{AddedRobot, OperatorInput, Share};
 use lamma_protocol::{AgentId, Epoch, Revision, StepIndex, Tick};
 
 use crate::fleet::world_view::WorldView;

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::internal::Report;
+use lamma_protocol::message::Report;
 use lamma_protocol::{AgentId, Revision};
 use serde::{Deserialize, Serialize};
 
@@ -88,7 +88,7 @@ impl Roster {
     }
 
     /// Follows added or removed robots: the roster now has `places` places, of which those in `vacant` are empty.
-    pub fn reseat(&mut self, places: usize, vacant: BTreeSet<AgentId>) {
+    pub(crate) fn reseat(&mut self, places: usize, vacant: BTreeSet<AgentId>) {
         let new = (self.reports.len()..places).map(|place| AgentId(place as u16));
         self.joining.extend(new.chain(self.vacant.iter().copied()));
         self.joining.retain(|agent| !vacant.contains(agent));
@@ -119,16 +119,16 @@ impl Roster {
         !self.is_vacant(agent) && !self.joining.contains(&agent)
     }
 
-    pub fn losses(&self) -> Losses {
+    pub(crate) fn losses(&self) -> Losses {
         self.losses.clone()
     }
 
-    pub fn remember(&mut self, losses: Losses) {
+    pub(crate) fn remember(&mut self, losses: Losses) {
         self.losses = losses;
     }
 
     /// Keeps the newest report. True if it is newer than the one known.
-    pub fn hear(&mut self, agent: AgentId, revision: Revision, report: Report) -> bool {
+    pub(crate) fn hear(&mut self, agent: AgentId, revision: Revision, report: Report) -> bool {
         let Some(slot) = self.reports.get_mut(agent.index()) else { return false };
         if slot.as_ref().is_some_and(|(seen, _)| revision <= *seen) {
             return false;
@@ -142,46 +142,46 @@ impl Roster {
     }
 
     /// Takes the supervisor's whole view of who has ended.
-    pub fn declare_dead(&mut self, dead: &[AgentId]) {
+    pub(crate) fn declare_dead(&mut self, dead: &[AgentId]) {
         self.dead = dead.iter().copied().collect();
     }
 
     /// Takes the supervisor's whole view of who is paused, and returns those that were not before.
-    pub fn declare_paused(&mut self, paused: BTreeSet<AgentId>) -> Vec<AgentId> {
+    pub(crate) fn declare_paused(&mut self, paused: BTreeSet<AgentId>) -> Vec<AgentId> {
         let before = std::mem::replace(&mut self.paused, paused);
         self.paused.difference(&before).copied().collect()
     }
 
     /// Whether the supervisor has seen the member's process end or stop.
-    pub fn is_down(&self, agent: AgentId) -> bool {
+    pub(crate) fn is_down(&self, agent: AgentId) -> bool {
         self.dead.contains(&agent) || self.paused.contains(&agent)
     }
 
     /// Lost members whose process may still be alive, and that have not been waited for in vain.
-    pub fn absent(&self) -> Vec<AgentId> {
+    pub(crate) fn absent(&self) -> Vec<AgentId> {
         let awaited = self.losses.lost.iter().filter(|(_, loss)| loss.awaited.is_some());
         awaited.map(|(agent, _)| *agent).filter(|agent| !self.dead.contains(agent)).collect()
     }
 
     /// The absent members, and those whose executor may take steps again.
-    pub fn awaited(&self) -> Vec<AgentId> {
+    pub(crate) fn awaited(&self) -> Vec<AgentId> {
         let unavailable =
             self.alive().filter(|agent| self.awaits_unavailable && self.unavailable.contains_key(agent));
         self.absent().into_iter().chain(unavailable).collect()
     }
 
     /// Lets every member return again, however often it has.
-    pub fn forget_returns(&mut self) {
+    pub(crate) fn forget_returns(&mut self) {
         self.losses.returns.clear();
     }
 
-    pub fn give_up_absent(&mut self) {
+    pub(crate) fn give_up_absent(&mut self) {
         self.losses.lost.values_mut().for_each(|loss| loss.awaited = None);
         self.awaits_unavailable = false;
     }
 
     /// Counts in again, and returns, the absent members that have reported since they were lost.
-    pub fn take_woken(&mut self) -> Vec<AgentId> {
+    pub(crate) fn take_woken(&mut self) -> Vec<AgentId> {
         let mut woken = self.absent();
         woken.retain(|agent| {
             let newest = self.reports[agent.index()].as_ref().map(|(revision, _)| *revision);
@@ -192,7 +192,7 @@ impl Roster {
     }
 
     /// Counts a member as lost, with the reason. True if it was not before.
-    pub fn lose(&mut self, agent: AgentId, reason: impl Into<String>) -> bool {
+    pub(crate) fn lose(&mut self, agent: AgentId, reason: impl Into<String>) -> bool {
         if !self.is_member(agent) || self.losses.lost.contains_key(&agent) {
             return false;
         }
@@ -207,7 +207,7 @@ impl Roster {
     }
 
     /// Takes the world state's whole view of who is lost in an outage. Returns who is newly lost, and who is back.
-    pub fn follow_outages(
+    pub(crate) fn follow_outages(
         &mut self,
         absent: &BTreeSet<AgentId>,
         reason: &str,
@@ -223,7 +223,7 @@ impl Roster {
         (lost, back)
     }
 
-    pub fn in_outage(&self) -> impl Iterator<Item = AgentId> + '_ {
+    pub(crate) fn in_outage(&self) -> impl Iterator<Item = AgentId> + '_ {
         self.losses.lost.iter().filter(|(_, loss)| loss.in_outage).map(|(agent, _)| *agent)
     }
 
@@ -233,7 +233,7 @@ impl Roster {
 
     /// Readmits and returns the lost members that work again: revived, restarted or no longer broken. A process that
     /// merely answers late is not readmitted, since its work has gone to others.
-    pub fn take_returned(&mut self) -> Vec<AgentId> {
+    pub(crate) fn take_returned(&mut self) -> Vec<AgentId> {
         let is_back = |(agent, loss): &(&AgentId, &Loss)| {
             let works = self.report(**agent).is_some_and(|report| report.broken.is_none());
             let returns = self.losses.returns.get(*agent).copied().unwrap_or_default();
@@ -257,7 +257,7 @@ impl Roster {
     }
 
     /// Members that can be given work, by index.
-    pub fn available(&self) -> Vec<usize> {
+    pub(crate) fn available(&self) -> Vec<usize> {
         self.alive()
             .filter(|agent| !self.in_doubt.contains(agent) && !self.off_duty.contains(agent))
             .filter(|agent| !self.resting.contains(agent) && !self.unavailable.contains_key(agent))
@@ -266,7 +266,7 @@ impl Roster {
             .collect()
     }
 
-    pub fn alive(&self) -> impl Iterator<Item = AgentId> + '_ {
+    pub(crate) fn alive(&self) -> impl Iterator<Item = AgentId> + '_ {
         (0..self.reports.len() as u16)
             .map(AgentId)
             .filter(|a| self.is_member(*a) && !self.losses.lost.contains_key(a))
@@ -277,13 +277,13 @@ impl Roster {
     }
 
     /// True only if some member has not reported yet. Unlike [`Roster::all_joined`], it takes constant time.
-    pub fn lacks_reports(&self) -> bool {
+    pub(crate) fn lacks_reports(&self) -> bool {
         let excused = self.losses.lost.len() + self.vacant.len() + self.joining.len();
         self.first_reports + excused < self.reports.len()
     }
 
     /// Whether everybody who is alive has said that it is here.
-    pub fn all_joined(&self) -> bool {
+    pub(crate) fn all_joined(&self) -> bool {
         self.alive().all(|a| self.report(a).is_some())
     }
 }

@@ -9,9 +9,8 @@ use std::sync::OnceLock;
 
 use lamma_planning::plan::request::Overdue;
 use lamma_planning::plan::team_plan::ground_act;
-use lamma_protocol::internal::Stage;
 use lamma_protocol::status::Attempt;
-use lamma_protocol::{AgentId, Status, Tick};
+use lamma_protocol::{AgentId, Stage, Status, Tick};
 
 /// How many recent steps a median is taken over. A larger sample resists outliers, but follows a change of speed later.
 const SAMPLES: usize = 31;
@@ -264,13 +263,13 @@ impl Tempo {
     }
 
     /// The overdue steps that have outlasted what the plan allows for.
-    pub fn outlasting(&self, now: Tick) -> impl Iterator<Item = &Attempt> {
+    pub(crate) fn outlasting(&self, now: Tick) -> impl Iterator<Item = &Attempt> {
         let late = self.late(now).filter(|(running, elapsed)| *elapsed > 2.0 * running.allowed_us);
         late.map(|(running, _)| &running.attempt)
     }
 
     /// The overdue steps, for a plan that allows for them. Each is expected to go on for as long as it has run.
-    pub fn allow_for_overdue(&mut self, now: Tick) -> BTreeMap<AgentId, Overdue> {
+    pub(crate) fn allow_for_overdue(&mut self, now: Tick) -> BTreeMap<AgentId, Overdue> {
         let late: Vec<(Attempt, f64)> =
             self.late(now).map(|(running, elapsed)| (running.attempt.clone(), elapsed)).collect();
         let overdue = |(attempt, elapsed): (Attempt, f64)| {

@@ -12,10 +12,10 @@ use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::{Literal, WorldState};
 use lamma_planning::team::Team;
 use lamma_protocol::codec::CodecError;
-use lamma_protocol::internal::{Awaited, ObjectChanges, Refusal, Step, UNRANKED};
+use lamma_protocol::message::{ObjectChanges, Refusal, Step};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Slot;
-use lamma_protocol::{AgentId, Epoch, Frame, Status, StepIndex};
+use lamma_protocol::{AgentId, Awaited, Epoch, Frame, Status, StepIndex, UNRANKED};
 
 use super::fact_table::FactTable;
 
@@ -180,7 +180,7 @@ impl WorldView {
     }
 
     /// Whether an executor's step is running or in doubt. Any other step may be waiting for it.
-    pub fn has_open_attempts(&self) -> bool {
+    pub(crate) fn has_open_attempts(&self) -> bool {
         !self.status.attempts.is_empty()
     }
 
@@ -191,7 +191,7 @@ impl WorldView {
 
     /// The steps that were refused for good in the last closed epoch.
     pub fn refusals(&self) -> Vec<(AgentId, Refusal)> {
-        self.status.refused.iter().map(|(agent, refusal)| (*agent, refusal.clone().into())).collect()
+        self.status.refused.clone()
     }
 
     /// Whether a robot's next step waits for nothing but the robot's request.
@@ -237,8 +237,8 @@ mod tests {
     fn see(view: &mut WorldView, facts: u32, new_facts: &[&str]) {
         let header = FrameHeader { version: facts.into(), facts, ..FrameHeader::default() };
         let mut words = write_frame(&header, &[1 << (facts - 1)]);
-        let mut status = Status::default();
-        status.new_facts = new_facts.iter().map(ToString::to_string).collect();
+        let status =
+            Status { new_facts: new_facts.iter().map(ToString::to_string).collect(), ..Status::default() };
         status.append_to(&mut words);
         assert!(view.see(&Frame::new(&words).unwrap()).unwrap());
     }

@@ -9,12 +9,10 @@ use std::sync::atomic::AtomicBool;
 use lamma_domains::condition::condition as goal;
 use lamma_domains::view::views;
 use lamma_domains::world::WorldSetup;
-use lamma_lm::internal::{
-    Assumption, Constraints, HouseholdRequest, Supplement, completions, doubts, named_robots, split,
-    with_common_sense,
-};
+use lamma_lm::Note;
 use lamma_lm::{
-    Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
+    Answer, Assumption, Clarification, Constraints, Decomposition, HouseholdRequest, LanguageModel, LmError,
+    Request, RobotView, Script, ScriptRequest, completions, doubts, named_robots, split, with_common_sense,
 };
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::Interpreter;
@@ -34,24 +32,11 @@ use crate::baselines::written::{NotWritten, WriteInput};
 use crate::language::confirmation::CONFIRMATION;
 use crate::language::interpreted::{Candidate, Interpreted};
 use lamma_planning::mission::instruction::Instruction;
-use lamma_planning::mission::released::Understood;
-use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::mission::understand::{MissionSpec, Understood};
 use lamma_planning::plan::team_plan::world_state;
 
-/// Asks the model and grounds its answer in the scene.
-pub fn decompose(
-    model: &mut dyn LanguageModel,
-    world: &WorldSetup,
-    facts: &BTreeSet<GroundAtom>,
-    instruction: &Instruction,
-    cancel: &AtomicBool,
-) -> Understood {
-    interpret_in_household(model, world, facts, instruction, false, cancel).into_understood()
-}
-
-/// The same, with the read-back or the readings that a question offers. Markers among the facts say which are unknown.
+/// Asks the model and grounds its answer in the scene. Markers among the facts say which are unknown.
 /// A mission that `is_tidy` also has its items worked on in a fit place.
-#[doc(hidden)]
 pub fn interpret_in_household(
     model: &mut dyn LanguageModel,
     world: &WorldSetup,
@@ -82,7 +67,7 @@ pub fn interpret_in_household(
         return likeliest;
     }
     if let (Understood::Yes(mission), true) = (&mut likeliest.understood, instruction.assume) {
-        mission.assumptions.push("items not seen yet are in their most likely locations".into());
+        mission.assumptions.push(Note::remark("items not seen yet are in their most likely locations"));
         return likeliest;
     }
     let question = "That depends on the locations of items that nobody has seen yet. Which items \
@@ -93,9 +78,7 @@ pub fn interpret_in_household(
 /// Whether both are the same mission, or offer the same ones.
 fn means_the_same(one: &Interpreted, other: &Interpreted) -> bool {
     match (&one.understood, &other.understood) {
-        (Understood::Yes(one), Understood::Yes(other)) => {
-            MissionSpec::from(one.clone()).asks_the_same(&other.clone().into())
-        }
+        (Understood::Yes(one), Understood::Yes(other)) => one.asks_the_same(other),
         (Understood::Yes(_), _) | (_, Understood::Yes(_)) => false,
         _ => {
             let mut pairs = one.candidates.iter().zip(&other.candidates);
@@ -142,30 +125,25 @@ fn read(
         fixtures: &fixtures,
         planner: Some(&planner),
     };
-    let answer = model.read_household(&asked, cancel);
+    let answer = model.decompose(&asked, cancel);
     // A chat model may have read the deadline that the grammar could not.
-    let has_deadline =
-        answer.as_ref().is_ok_and(|(_, it)| !it.deadlines.is_empty() || it.deadline != constraints.deadline);
-    let unread = answer.as_ref().map_or(&constraints.unread_deadline, |(_, it)| &it.unread_deadline);
+    let read = answer.as_ref().ok().and_then(|answer| Some(&answer.readings().first()?.restrictions));
+    let has_deadline = read.is_some_and(|it| !it.deadlines.is_empty() || it.deadline != constraints.deadline);
+    let unread = read.map_or(&constraints.unread_deadline, |it| &it.unread_deadline);
     if let Some(gap) = unread.clone().filter(|_| !instruction.assume && !has_deadline) {
         let question = format!("I cannot act on {gap}. Within how many steps should the whole task be done?");
         let question = Clarification { question, not_understood: vec![gap], ..Clarification::default() };
         return Interpreted::asking(question, Vec::new());
     }
-    let (answer, supplement) = match answer {
+    let answer = match answer {
         Ok(answer) => answer,
         Err(error) => return Understood::from(error).into(),
     };
-    let candidate =
-        |reading: &Decomposition, supplement: &Supplement| candidate(scene, &request, supplement, reading);
+    let candidate = |reading: &Decomposition| candidate(scene, &request, reading);
     let mut decomposition = match answer {
         Answer::Understood(decomposition) => decomposition,
         Answer::Clarify(question) => {
-            let built_in = Supplement::of(&constraints);
-            let fitting = (1..).zip(&question.readings).filter_map(|(number, reading)| {
-                let is_built_in = supplement.ends_with_built_in_reading && number == question.readings.len();
-                candidate(reading, if is_built_in { &built_in } else { &supplement }).ok()
-            });
+            let fitting = question.readings.iter().filter_map(|reading| candidate(reading).ok());
             let candidates = fitting.filter(|it| !it.mission.subgoals.is_empty()).collect();
             return Interpreted::asking(question, candidates);
         }
@@ -174,13 +152,13 @@ fn read(
         drop_unfit(world, &mut decomposition);
     }
     // Who hints wants something changed, so a guess whose goals hold already is wrong.
-    let is_hint = |note: &String| Assumption::of(note) == Some(Assumption::Hint);
-    let is_guess = supplement.is_inferred || decomposition.assumptions.iter().any(is_hint);
-    let doubts = doubts(&asked, &supplement, &decomposition, scene.is_known);
+    let is_hint = |note: &Note| note.kind == Some(Assumption::Hint);
+    let is_guess = decomposition.provenance.is_inferred || decomposition.assumptions.iter().any(is_hint);
+    let doubts = doubts(&asked, &decomposition, scene.is_known);
     if instruction.assume {
-        decomposition.assumptions.extend(doubts.iter().map(|doubt| Assumption::Guessed.encode(doubt)));
+        decomposition.assumptions.extend(doubts.iter().map(|doubt| Assumption::Guessed.note(doubt)));
     }
-    match candidate(&decomposition, &supplement) {
+    match candidate(&decomposition) {
         Ok(candidate) if candidate.mission.subgoals.is_empty() => {
             Interpreted::asking(nothing_to_do(instruction, &decomposition), Vec::new())
         }
@@ -193,7 +171,8 @@ fn read(
             Interpreted::asking(question, vec![candidate])
         }
         Ok(candidate) => {
-            let is_parsed = supplement.is_parsed && answers.is_empty() && model.name() == "offline";
+            let is_parsed =
+                decomposition.provenance.is_parsed && answers.is_empty() && model.name() == "offline";
             Interpreted { is_parsed, ..Interpreted::sure(candidate) }
         }
         Err(why) => {
@@ -222,7 +201,10 @@ fn completed(
     for group in completions(&request.instruction, &is_named).into_iter().skip(usize::from(is_name)) {
         for instruction in group {
             let request = Request { instruction, assume: false, ..request.clone() };
-            if let Ok(Answer::Understood(reading)) = model.decompose(&request, cancel) {
+            let constraints = Constraints::of(&request);
+            if let Ok(Answer::Understood(reading)) =
+                model.decompose(&HouseholdRequest::new(&request, &constraints), cancel)
+            {
                 understood.push((request, reading));
             }
         }
@@ -237,8 +219,7 @@ fn completed(
 fn distinct_missions(scene: Scene<'_>, readings: &[(Request, Decomposition)]) -> Vec<Candidate> {
     let mut distinct: Vec<Candidate> = Vec::new();
     for (request, reading) in readings {
-        let supplement = Supplement::of(&Constraints::of(request));
-        let Ok(next) = candidate(scene, request, &supplement, reading) else {
+        let Ok(next) = candidate(scene, request, reading) else {
             continue;
         };
         let is_known = distinct.iter().any(|known| known.mission.asks_the_same(&next.mission));
@@ -252,32 +233,33 @@ fn distinct_missions(scene: Scene<'_>, readings: &[(Request, Decomposition)]) ->
 fn candidate(
     Scene { world, facts, adds_stages, .. }: Scene<'_>,
     request: &Request,
-    supplement: &Supplement,
     decomposition: &Decomposition,
 ) -> Result<Candidate, String> {
-    let (decomposition, instruments) = with_common_sense(request, supplement, decomposition);
+    let Decomposition { restrictions, provenance, .. } = decomposition;
+    let (decomposition, instruments) = with_common_sense(request, decomposition);
     let mut decomposition = with_paired_switches(world, facts, &request.instruction, &decomposition);
     add_implied_order(world, facts, &mut decomposition);
-    decomposition.assumptions.extend(placements::notes(world, &decomposition));
+    decomposition.assumptions.extend(placements::notes(world, &decomposition).into_iter().map(Note::remark));
     // Further steps could break these.
-    let is_restricted =
-        supplement.has_deadline() || !supplement.prohibitions.is_empty() || !supplement.avoided.is_empty();
+    let is_restricted = restrictions.has_deadline()
+        || !restrictions.prohibitions.is_empty()
+        || !restrictions.avoided.is_empty();
     if adds_stages && !is_restricted {
         decomposition = with_rinsing(world, facts, &request.instruction, &decomposition);
         decomposition = with_worktops(world, facts, &decomposition);
     }
     let decomposition = &decomposition;
-    let mut mission = MissionSpec::from(ground(world, decomposition)?);
+    let mut mission = ground(world, decomposition)?;
     let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let named = [named_in(&request.instruction, &team), named_robots(request)].concat();
     for subgoal in &mut mission.subgoals {
         subgoal.meant_for = subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
     }
     super::same_robot::link_trips(&mut mission.subgoals, &request.instruction);
-    mission.bans.extend(further_bans(world, supplement, &mission.subgoals));
-    keep_states(&mut mission, supplement, facts);
+    mission.bans.extend(further_bans(world, restrictions, &mission.subgoals));
+    keep_states(&mut mission, restrictions, facts);
     let (read_back, implied_bans) = read_back(world, decomposition, &mission, &instruments);
-    Ok(Candidate { implied_bans, ..Candidate::new(read_back, mission, &supplement.unused) })
+    Ok(Candidate { implied_bans, ..Candidate::new(read_back, mission, &provenance.unused) })
 }
 
 /// Whether a mission takes no step.
@@ -310,7 +292,7 @@ fn drop_unfit(world: &WorldSetup, decomposition: &mut Decomposition) {
         subtasks.iter().enumerate().find_map(|(at, s)| Some((at, goal(&s.goal, world).err()?)))
     {
         let dropped = subtasks.remove(at);
-        assumptions.push(Assumption::LeftOut.encode(format!("\"{}\" ({})", dropped.text, error.in_words())));
+        assumptions.push(Assumption::LeftOut.note(format!("\"{}\" ({})", dropped.text, error.in_words())));
         for later in subtasks.iter_mut().filter(|later| later.after.contains(&dropped.id)) {
             later.after.extend(dropped.after.iter().cloned());
         }

@@ -6,12 +6,12 @@ use lamma_domains::condition::{Goal, condition as goal};
 use lamma_domains::goal::{Content, GoalEntry};
 use lamma_domains::world::{Thing, WorldSetup};
 use lamma_lm::{Decomposition, Subtask};
-use lamma_planning::mission::action_ban::Ban;
-use lamma_planning::mission::released::Understanding;
-use lamma_planning::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal};
+use lamma_planning::mission::action_ban::ActionBan;
+use lamma_planning::mission::bans::Ban;
+use lamma_planning::mission::understand::{Extent, GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal};
 
 /// Grounds a reading: every goal entry becomes a closed PDDL condition over the scene's objects.
-pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Understanding, String> {
+pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<MissionSpec, String> {
     let subtasks = &decomposition.subtasks;
     let index = |id: &str| subtasks.iter().position(|s| s.id == id);
     let mut subgoals = Vec::with_capacity(subtasks.len());
@@ -36,7 +36,7 @@ pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Under
     }
     let lasting: Vec<GoalEntry> =
         subtasks.iter().filter(|s| s.lasting).flat_map(|s| s.goal.iter().cloned()).collect();
-    Ok(Understanding {
+    Ok(MissionSpec {
         goal: match lasting.as_slice() {
             [] => ScoreGoal::default(),
             lasting => scored(goal(lasting, world).map_err(|e| e.in_words())?),
@@ -44,6 +44,7 @@ pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Under
         subgoals,
         assumptions: decomposition.assumptions.clone(),
         bans: decomposition.bans.iter().flat_map(|ban| bans(world, ban)).collect(),
+        extent: Extent::default(),
     })
 }
 
@@ -58,21 +59,22 @@ pub(super) fn bans(world: &WorldSetup, ban: &lamma_lm::Ban) -> Vec<Ban> {
         None => vec![None],
     };
     let of = |object: String| {
-        items.iter().map(move |item| Ban {
+        items.iter().map(move |item| ActionBan {
             skill: ban.skill.clone(),
             object: object.clone(),
             item: item.clone(),
         })
     };
-    let mut bans: Vec<Ban> = named(&ban.object).into_iter().flat_map(of).collect();
+    let mut bans: Vec<ActionBan> = named(&ban.object).into_iter().flat_map(of).collect();
     // What one robot may not carry, a crew may not either.
     let has_crews = world.objects.iter().any(|object| object.types.iter().any(|kind| kind == "crew"));
     if let Some(verb @ ("Pickup" | "Put")) = ban.skill.strip_suffix("Object").filter(|_| has_crews) {
-        let together =
-            |ban: &Ban| Ban::matching(&format!("{verb}Together"), &[vec![None], ban.pattern()].concat());
+        let together = |ban: &ActionBan| {
+            ActionBan::matching(&format!("{verb}Together"), &[vec![None], ban.pattern()].concat())
+        };
         bans.extend(bans.iter().map(together).collect::<Vec<_>>());
     }
-    bans
+    bans.into_iter().map(Ban::Action).collect()
 }
 
 /// The goal of a sub-task with what earlier ones demand of the same objects: "wash the fork, put it in the
@@ -113,7 +115,7 @@ fn score_group(group: lamma_domains::condition::GoalGroup) -> GoalGroup {
 }
 
 /// An understanding from goal entries alone: each independent part is a sub-task, and none has to wait.
-pub fn given(world: &WorldSetup, entries: &[GoalEntry]) -> Result<Understanding, String> {
+pub fn given(world: &WorldSetup, entries: &[GoalEntry]) -> Result<MissionSpec, String> {
     let goal = score_goal(world, entries)?;
     let subgoals = goal.groups.iter().enumerate().map(|(i, group)| Subgoal {
         id: format!("s{}", i + 1),
@@ -125,5 +127,11 @@ pub fn given(world: &WorldSetup, entries: &[GoalEntry]) -> Result<Understanding,
         meant_for: Vec::new(),
         words: Vec::new(),
     });
-    Ok(Understanding { subgoals: subgoals.collect(), goal, assumptions: Vec::new(), bans: Vec::new() })
+    Ok(MissionSpec {
+        subgoals: subgoals.collect(),
+        goal,
+        assumptions: Vec::new(),
+        bans: Vec::new(),
+        extent: Extent::default(),
+    })
 }

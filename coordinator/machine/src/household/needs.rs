@@ -6,12 +6,11 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_domains::robots::{SKILLS, actions_of};
 use lamma_domains::world::WorldSetup;
-use lamma_lm::Decomposition;
-use lamma_lm::internal::{Needs, SubtaskPlanner, Supplement};
+use lamma_lm::{Decomposition, Needs, SubtaskPlanner};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, Limits, Outcome};
 use lamma_planning::mission::bans::restrict;
-use lamma_planning::mission::understand::{MissionSpec, Subgoal};
+use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::team_plan::world_state;
 use lamma_planning::team::Team;
 use lamma_planning::team::problem::team_plan;
@@ -39,11 +38,10 @@ impl TeamPlanner<'_> {
     fn outcomes(
         &self,
         reading: &Decomposition,
-        supplement: &Supplement,
         crew: impl Fn(&Team, &Subgoal) -> Vec<usize>,
     ) -> Vec<Vec<Option<Outcome>>> {
-        let Ok(mission) = ground(self.world, reading).map(MissionSpec::from) else { return Vec::new() };
-        let bans = [further_bans(self.world, supplement, &[]), mission.bans].concat();
+        let Ok(mission) = ground(self.world, reading) else { return Vec::new() };
+        let bans = [further_bans(self.world, &reading.restrictions, &[]), mission.bans].concat();
         let mut team = team(self.world);
         team.domain = Arc::new(restrict(&team.domain, &bans));
         let limits = Limits { expansions: Some(EXPANSIONS), ..Limits::default() };
@@ -74,7 +72,7 @@ fn after(team: &Team, facts: &Facts, acts: &[GroundAct]) -> Option<Facts> {
 }
 
 impl SubtaskPlanner for TeamPlanner<'_> {
-    fn needs(&self, reading: &Decomposition, supplement: &Supplement) -> Vec<Option<Needs>> {
+    fn needs(&self, reading: &Decomposition) -> Vec<Option<Needs>> {
         let of = |outcomes: Vec<Option<Outcome>>| {
             let mut needs: Option<Needs> = None;
             for outcome in outcomes {
@@ -91,22 +89,16 @@ impl SubtaskPlanner for TeamPlanner<'_> {
             }
             needs
         };
-        self.outcomes(reading, supplement, |team, _| (0..team.members.len()).collect())
-            .into_iter()
-            .map(of)
-            .collect()
+        self.outcomes(reading, |team, _| (0..team.members.len()).collect()).into_iter().map(of).collect()
     }
 
-    fn is_beyond_crew(&self, reading: &Decomposition, supplement: &Supplement) -> Vec<bool> {
+    fn is_beyond_crew(&self, reading: &Decomposition) -> Vec<bool> {
         let crew = |team: &Team, subgoal: &Subgoal| {
             (0..team.members.len())
                 .filter(|&member| team.members[member].is_one_of(&subgoal.advice))
                 .collect()
         };
         let is_proved = |outcome: &Option<Outcome>| matches!(outcome, Some(Outcome::Unsolvable(_)));
-        self.outcomes(reading, supplement, crew)
-            .iter()
-            .map(|outcomes| outcomes.iter().all(is_proved))
-            .collect()
+        self.outcomes(reading, crew).iter().map(|outcomes| outcomes.iter().all(is_proved)).collect()
     }
 }

@@ -1,10 +1,9 @@
 //! The ordinary places that an instruction names for its items, beyond the placement table.
 
 use lamma_domains::goal::{Content, GoalEntry};
-use lamma_domains::internal::is_allowed_beyond_table;
+use lamma_domains::is_allowed_beyond_table;
 use lamma_domains::world::WorldSetup;
-use lamma_lm::internal::named_placements;
-use lamma_lm::{Decomposition, ObjectView};
+use lamma_lm::{Decomposition, ObjectView, named_placements};
 
 /// Tells the readers of the places that the instruction names and the world allows.
 pub(super) fn offer_named(world: &WorldSetup, instruction: &str, objects: &mut [ObjectView]) {

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_domains::condition::condition;
 use lamma_domains::world::WorldSetup;
-use lamma_lm::internal::Instrument;
-use lamma_lm::{Decomposition, Subtask};
+use lamma_lm::{Decomposition, Instrument, Subtask};
 use lamma_planning::mission::bans::{Ban, in_words};
 use lamma_planning::mission::same_robot::is_open;
 use lamma_planning::mission::understand::MissionSpec;
@@ -45,7 +44,7 @@ pub(super) fn read_back(
             robots => format!("have {} ", robots.join(" and ")),
         };
         let used = Vec::from_iter(unnamed.extract_if(.., |it| serves(it, &decomposition.subtasks[at])));
-        implied.extend(used.iter().flat_map(|it| &it.bans).flat_map(|ban| bans(world, ban)).map(Ban::Action));
+        implied.extend(used.iter().flat_map(|it| &it.bans).flat_map(|ban| bans(world, ban)));
         sentences.push(format!("{order}{who}make sure that {own}{}", using(&used)));
     }
     let stated = Vec::from_iter(mission.bans.iter().filter(|ban| !implied.contains(ban)).cloned());

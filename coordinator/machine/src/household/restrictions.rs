@@ -1,21 +1,25 @@
-//! The deadlines and prohibitions of a household instruction that its decomposition does not hold.
+//! Turns the restrictions of a household reading into a mission's bans.
 
 use std::collections::BTreeSet;
 
 use lamma_bidding::schema::{atoms, named_objects};
 use lamma_domains::world::WorldSetup;
-use lamma_lm::internal::Assumption;
-use lamma_lm::internal::{Prohibition, Supplement};
+use lamma_lm::Restrictions;
+use lamma_lm::{Assumption, Prohibition};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::constraints::MissionConstraint;
 use lamma_planning::mission::understand::{MissionSpec, Subgoal};
 
-pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals: &[Subgoal]) -> Vec<Ban> {
+pub(super) fn further_bans(
+    world: &WorldSetup,
+    restrictions: &Restrictions,
+    subgoals: &[Subgoal],
+) -> Vec<Ban> {
     let has_crews = world.objects.iter().any(|object| object.types.iter().any(|kind| kind == "crew"));
     let mut bans = Vec::new();
-    for Prohibition { robots, skill, args } in &supplement.prohibitions {
+    for Prohibition { robots, skill, args } in &restrictions.prohibitions {
         let actions = world.domain.actions.iter().map(|action| action.name.as_str());
         for actor in robots.iter().cloned().map(Some).chain(robots.is_empty().then_some(None)) {
             let ban = |action: &str, crew: &[Option<String>]| {
@@ -34,7 +38,7 @@ pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals
         }
     }
     for subgoal in subgoals {
-        let due = supplement.deadlines.get(&subgoal.id).copied().into_iter().chain(supplement.deadline);
+        let due = restrictions.deadlines.get(&subgoal.id).copied().into_iter().chain(restrictions.deadline);
         let within = |time| Ban::from(MissionConstraint::Within { time, goal: subgoal.goal.clone() });
         bans.extend(due.reduce(f64::min).map(within));
     }
@@ -43,8 +47,12 @@ pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals
 
 /// "Don't cook the egg" is read as a ban on taking it, which is cheap to plan with. For an object that has a goal, that
 /// forbids too much, and the state itself is forbidden instead.
-pub(super) fn keep_states(mission: &mut MissionSpec, supplement: &Supplement, facts: &BTreeSet<GroundAtom>) {
-    for (predicate, object) in &supplement.avoided {
+pub(super) fn keep_states(
+    mission: &mut MissionSpec,
+    restrictions: &Restrictions,
+    facts: &BTreeSet<GroundAtom>,
+) {
+    for (predicate, object) in &restrictions.avoided {
         let name = Name::new(object);
         let goals = || mission.subgoals.iter().map(|subgoal| &subgoal.goal);
         let state = Atom { predicate: Name::new(predicate), args: vec![Term::Constant(name.clone())] };
@@ -58,7 +66,7 @@ pub(super) fn keep_states(mission: &mut MissionSpec, supplement: &Supplement, fa
                 && pattern.first() == Some(&None)
                 && pattern.contains(&Some(object.as_str()))
         };
-        if supplement.has_stand_ins && has_goal && !is_wanted {
+        if restrictions.has_stand_ins && has_goal && !is_wanted {
             mission.bans.retain(|ban| !takes_it(ban));
         }
         if !mission.bans.iter().any(takes_it) && !facts.contains(&GroundAtom::new(*predicate, [name])) {
@@ -67,7 +75,7 @@ pub(super) fn keep_states(mission: &mut MissionSpec, supplement: &Supplement, fa
         }
     }
     let mut forbidden = mission.bans.iter().filter_map(Ban::action);
-    if supplement.is_widened && forbidden.any(|ban| ban.skill.starts_with("Pickup")) {
+    if restrictions.is_widened && forbidden.any(|ban| ban.skill.starts_with("Pickup")) {
         mission
             .assumptions
             .push(Assumption::Widened.note("picking up items that must not be cooked, heated or chilled"));

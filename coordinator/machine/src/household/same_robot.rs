@@ -1,6 +1,6 @@
 //! Gives "…, then go to the sofa" to the robot that has done the sub-task before it, whichever reader has read it.
 
-use lamma_lm::internal::{Follows, has_no_subject};
+use lamma_lm::{Follows, has_no_subject};
 use lamma_pddl::ast::Condition;
 use lamma_planning::mission::understand::Subgoal;
 

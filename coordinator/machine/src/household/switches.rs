@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 use lamma_domains::world::{Thing, WorldSetup};
-use lamma_lm::Decomposition;
-use lamma_lm::internal::{Assumption, named_types};
+use lamma_lm::Note;
+use lamma_lm::{Assumption, Decomposition, named_types};
 use lamma_pddl::ast::GroundAtom;
 
 /// The reading in which each switch that is turned on acts on what the instruction is about.
@@ -86,8 +86,8 @@ impl<'a> Panel<'a> {
         }
         let names = Vec::from_iter(used.iter().map(|switch| switch.name.as_str())).join(", ");
         match reading.assumptions.iter_mut().find(|note| names_choice(note, &open)) {
-            Some(note) => *note = note.replacen(&open, &names, 1),
-            None => reading.assumptions.push(Assumption::OpenChoice.encode(format!("{names} taken"))),
+            Some(note) => note.text = note.text.replacen(&open, &names, 1),
+            None => reading.assumptions.push(Assumption::OpenChoice.note(format!("{names} taken"))),
         }
     }
 
@@ -186,6 +186,6 @@ fn was_chosen(reading: &Decomposition, name: &str) -> bool {
     reading.assumptions.iter().any(|note| names_choice(note, name))
 }
 
-fn names_choice(note: &str, name: &str) -> bool {
-    matches!(Assumption::decode(note), Some((Assumption::OpenChoice, taken)) if taken.split([' ', ',']).any(|it| it == name))
+fn names_choice(note: &Note, name: &str) -> bool {
+    note.kind == Some(Assumption::OpenChoice) && note.text.split([' ', ',']).any(|it| it == name)
 }

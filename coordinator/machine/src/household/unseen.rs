@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use lamma_domains::view::ObjectView;
 use lamma_domains::world::{Thing, WorldSetup};
-use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::marked;
+use lamma_pddl::{Name, marked};
 
 /// The state with which a chat model is told of an item that nobody has seen.
 const UNSEEN: &str = "not seen yet, place unknown";
@@ -89,7 +88,7 @@ mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
     use lamma_domains::view::views;
-    use lamma_pddl::internal::marker;
+    use lamma_pddl::marker;
 
     use super::*;
 

@@ -6,7 +6,7 @@
 use std::fmt::Display;
 
 /// The question about a reading that the user has to confirm.
-pub const CONFIRMATION: &str = "Should this be done?";
+pub(crate) const CONFIRMATION: &str = "Should this be done?";
 
 /// The readings that are confirmed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl Confirmation {
     }
 
     /// What the user is asked about a reading; `None` if it is acted on. `is_parsed`: the grammar has read every word.
-    pub fn question(self, is_parsed: bool, assumptions: &[impl Display]) -> Option<String> {
+    pub(crate) fn question(self, is_parsed: bool, assumptions: &[impl Display]) -> Option<String> {
         let guess = match self {
             Confirmation::Never => return None,
             Confirmation::Always => return Some(CONFIRMATION.to_owned()),

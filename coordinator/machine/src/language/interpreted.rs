@@ -3,12 +3,10 @@
 //! A *reading* is one mission that the instruction may mean, and a *read-back* states a mission in English for the user
 //! to check. The readers of instructions return an `Interpreted`, and the coordinator acts on it or asks the user.
 
-use lamma_lm::Clarification;
-use lamma_lm::internal::{MOST_READINGS, StandIn};
+use lamma_lm::{Clarification, MOST_READINGS, StandIn};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::reading::{Choice, Reading};
-use lamma_planning::mission::released::Understood;
-use lamma_planning::mission::understand::{Extent, MissionSpec};
+use lamma_planning::mission::understand::{MissionSpec, Understood};
 
 use super::confirmation::Confirmation;
 
@@ -23,7 +21,7 @@ pub(crate) fn for_operator(asked: Clarification, stand_in: Option<StandIn>) -> S
 
 /// A mission that may be meant.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Candidate {
+pub(crate) struct Candidate {
     /// Generated from the mission, not from the user's words.
     pub(crate) read_back: String,
     pub(crate) mission: MissionSpec,
@@ -53,8 +51,6 @@ pub struct Interpreted {
     pub(crate) read_back: Option<String>,
     /// See [`Candidate::implied_bans`].
     pub(crate) implied_bans: Vec<Ban>,
-    /// The extent of the understood mission, for which the released `Understood` has no field.
-    pub(crate) extent: Extent,
     /// What a question offers, the likeliest first.
     pub(crate) candidates: Vec<Candidate>,
     /// The mission is the reading with this number, which the user has chosen.
@@ -65,14 +61,12 @@ pub struct Interpreted {
     pub(crate) is_parsed: bool,
 }
 
-#[doc(hidden)]
 impl From<Understood> for Interpreted {
     fn from(understood: Understood) -> Self {
         Interpreted {
             understood,
             read_back: None,
             implied_bans: Vec::new(),
-            extent: Extent::default(),
             candidates: Vec::new(),
             chosen: None,
             stand_in: None,
@@ -86,8 +80,7 @@ impl Interpreted {
         Interpreted {
             read_back: Some(candidate.read_back),
             implied_bans: candidate.implied_bans,
-            extent: candidate.mission.extent,
-            ..Understood::Yes(candidate.mission.into()).into()
+            ..Understood::Yes(candidate.mission).into()
         }
     }
 
@@ -105,7 +98,6 @@ impl Interpreted {
     pub(crate) fn into_candidates(self) -> Vec<Candidate> {
         match self.understood {
             Understood::Yes(mission) => {
-                let mission = MissionSpec { extent: self.extent, ..mission.into() };
                 let goal = || mission.final_goal().to_string();
                 let read_back = self.read_back.unwrap_or_else(goal);
                 vec![Candidate { read_back, mission, implied_bans: self.implied_bans }]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::marked;
+use lamma_pddl::marked;
 
 /// The facts of a table without its markers, and without those that they show to be only assumed.
 pub fn known_facts(table: &BTreeSet<GroundAtom>) -> BTreeSet<GroundAtom> {
@@ -19,7 +19,7 @@ pub fn known_facts(table: &BTreeSet<GroundAtom>) -> BTreeSet<GroundAtom> {
 
 #[cfg(test)]
 mod tests {
-    use lamma_pddl::internal::marker;
+    use lamma_pddl::marker;
 
     use super::*;
 

@@ -33,7 +33,7 @@ pub enum Reply {
 }
 
 impl Question {
-    pub fn ask(self, author: &mut dyn Author, cancel: &AtomicBool) -> Reply {
+    pub(crate) fn ask(self, author: &mut dyn Author, cancel: &AtomicBool) -> Reply {
         match self {
             Question::Understand { facts, choice, confirmation } => {
                 let read = author.interpret(facts, None, cancel);

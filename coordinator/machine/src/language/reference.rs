@@ -3,22 +3,22 @@
 //! Workers read instructions in parallel. If an instruction may refer back while its predecessor is still unread, the
 //! result is marked, so that the team does not act on it.
 
-use lamma_lm::internal::{self, FollowUp, Turn};
 use lamma_lm::world::{Meaning, WorldRequest};
+use lamma_lm::{FollowUp, Turn};
 use lamma_pddl::ast::Condition;
-use lamma_planning::mission::released::Understood;
+use lamma_planning::mission::understand::Understood;
 
-use super::turn::{TurnMeaning, TurnReader, TurnReading, Words};
+use super::turn::Verdict;
+use super::turn::{TurnReader, TurnReading, Words};
 
 /// What a worker makes of a [`TurnReading`].
 #[derive(Debug)]
 pub struct ReadTurn {
-    pub meaning: TurnMeaning,
+    pub meaning: Verdict,
     /// The instruction may depend on the meaning of the previous submission, which was not known yet.
     pub lacks_previous: bool,
 }
 
-#[doc(hidden)]
 impl From<Understood> for ReadTurn {
     fn from(understood: Understood) -> Self {
         ReadTurn { meaning: understood.into(), lacks_previous: false }
@@ -38,23 +38,23 @@ impl TurnReader<'_> {
         if needs_last_goals(&said.text) || needs_last_goals(&rest) {
             return true;
         }
-        let Words::World(vocabulary) = self.words else { return internal::may_correct(&said.text, None) };
+        let Words::World(vocabulary) = self.words else { return lamma_lm::may_correct(&said.text, None) };
         let (facts, instruction) = (&said.state.facts, said.text.as_str());
         let request = WorldRequest { vocabulary, facts, instruction, assume: false, deadline: self.deadline };
         // The unread mission may be about any object that this text names.
-        let mut step = internal::step(Condition::TRUE);
+        let mut step = lamma_lm::step(Condition::TRUE);
         step.robots.extend(vocabulary.objects_named(facts, instruction));
         let mut any_mission = Meaning::default();
         any_mission.steps.push(step);
         // Names alone answer the question that the unread instruction may end in.
-        internal::only_names(&request, &rest).is_some()
-            || internal::may_correct(instruction, Some((&request, &any_mission)))
+        lamma_lm::only_names(&request, &rest).is_some()
+            || lamma_lm::may_correct(instruction, Some((&request, &any_mission)))
     }
 }
 
 /// "Cancel that" needs only the last mission's id, so it does not wait for a slow model.
 fn needs_last_goals(text: &str) -> bool {
-    let (instruction, answers) = internal::split(text);
+    let (instruction, answers) = lamma_lm::split(text);
     let mut follow_ups = answers.into_iter().chain([instruction]).filter_map(FollowUp::of);
     follow_ups.any(|follow_up| follow_up != FollowUp::Cancel)
 }

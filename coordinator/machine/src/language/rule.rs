@@ -8,19 +8,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_lm::LanguageModel;
-use lamma_lm::internal::{self, Heard};
 use lamma_lm::world::{Described, Forbidden, Meaning, Vocabulary, WorldRequest};
-use lamma_pddl::Name;
+use lamma_lm::{self, Heard, LanguageModel};
 use lamma_pddl::ast::{Atom, Condition, FunctionTerm, NumericExpr, Term, TypedName};
-use lamma_pddl::internal::{Constraint, Formula, Objects, any, substitute};
+use lamma_pddl::{Constraint, Formula, Name, Objects, any, substitute};
 use lamma_planner::WorldState;
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::instruction::Instruction;
-use lamma_planning::mission::released::{Understanding, Understood};
-use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::mission::understand::{MissionSpec, Understood};
 use lamma_planning::team::Team;
-use lamma_protocol::internal::{Argument, Prohibition};
+use lamma_protocol::{Argument, Prohibition};
 use serde::{Deserialize, Serialize};
 
 use super::interpreted::for_operator;
@@ -122,13 +119,13 @@ impl RuleReading {
         };
         let named = vocabulary.objects_named(facts, &self.text);
         let keeping = vocabulary.clone().keeping_descriptions();
-        let is_parsed = match internal::read(&WorldRequest { vocabulary: &keeping, ..request }) {
+        let is_parsed = match lamma_lm::read(&WorldRequest { vocabulary: &keeping, ..request }) {
             Heard::Sure(meaning) if has_descriptions(&meaning) => {
                 return self.described(meaning, &request, &named);
             }
             Heard::Sure(_) => true,
             // Only its descriptions are in the way, and a chat model would lose them as well.
-            Heard::Unsure(asked) if matches!(internal::read(&request), Heard::Sure(_)) => {
+            Heard::Unsure(asked) if matches!(lamma_lm::read(&request), Heard::Sure(_)) => {
                 return Err(NoRule::Unread(asked.clarification.question));
             }
             Heard::Unsure(_) => false,
@@ -167,7 +164,7 @@ impl RuleReading {
         let (described, others): (Vec<_>, Vec<_>) =
             meaning.forbidden.into_iter().partition(|it| !it.described.is_empty());
         meaning.forbidden = others;
-        let mut read_back = internal::read_back(&meaning, request.vocabulary, request.facts);
+        let mut read_back = lamma_lm::read_back(&meaning, request.vocabulary, request.facts);
         for forbidden in &described {
             read_back.push_str(&format!(" Never do `{}`.", prohibition(forbidden)));
         }
@@ -198,13 +195,13 @@ impl RuleReading {
     }
 
     /// The rule of an understood instruction. `named` are the objects that the instruction calls by their own names.
-    pub fn meaning(&self, read: &Understanding, named: &BTreeSet<Name>) -> Result<RuleMeaning, NoRule> {
+    pub fn meaning(&self, read: &MissionSpec, named: &BTreeSet<Name>) -> Result<RuleMeaning, NoRule> {
         if let Some(subgoal) = read.subgoals.first() {
             return Err(NoRule::Goal(subgoal.goal.to_string()));
         }
         let mut prohibitions = BTreeSet::new();
         let mut invariants = Vec::new();
-        for ban in MissionSpec::from(read.clone()).bans {
+        for ban in read.clone().bans {
             if let Ban::Action(ban) = &ban {
                 let argument = |arg: Option<&str>| arg.map_or(Argument::Any, object_argument);
                 let args = ban.pattern().into_iter().map(argument).collect();

@@ -9,19 +9,17 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_lm::LanguageModel;
-use lamma_lm::internal::{self, FollowUp, Note, Turn, with_answer};
 use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
+use lamma_lm::{self, FollowUp, LanguageModel, Note, Turn, with_answer};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_planning::mission::instruction::Instruction;
 use lamma_planning::mission::reading::Reading;
-use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::result::OutcomeKind;
-use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::mission::understand::{MissionSpec, Understood};
 use lamma_planning::team::Team;
-use lamma_protocol::internal::shell_operand;
+use lamma_protocol::shell_operand;
 use serde::{Deserialize, Serialize};
 
 use super::confirmation::Confirmation;
@@ -118,9 +116,6 @@ impl From<Candidate> for Directive {
 
 /// What comes of a [`TurnReading`].
 #[derive(Debug)]
-pub struct TurnMeaning(#[doc(hidden)] pub Verdict);
-
-#[derive(Debug)]
 pub enum Verdict {
     Act(Box<Directive>),
     Ask(String, Vec<Directive>),
@@ -144,11 +139,10 @@ impl Verdict {
 
 impl From<Interpreted> for Verdict {
     fn from(read: Interpreted) -> Self {
-        let Interpreted { understood, read_back, extent, candidates, stand_in, is_parsed, .. } = read;
+        let Interpreted { understood, read_back, candidates, stand_in, is_parsed, .. } = read;
         match understood {
             Understood::Yes(mission) => {
                 let read_back = read_back.unwrap_or_default();
-                let mission = MissionSpec { extent, ..mission.into() };
                 Verdict::Act(Box::new(Directive {
                     is_parsed,
                     ..Candidate::new(read_back, mission, &[]).into()
@@ -163,10 +157,9 @@ impl From<Interpreted> for Verdict {
     }
 }
 
-#[doc(hidden)]
-impl From<Understood> for TurnMeaning {
+impl From<Understood> for Verdict {
     fn from(understood: Understood) -> Self {
-        TurnMeaning(Interpreted::from(understood).into())
+        Interpreted::from(understood).into()
     }
 }
 
@@ -200,9 +193,9 @@ impl TurnReading {
 
 impl TurnReader<'_> {
     /// What an instruction has the team do.
-    pub fn read(mut self, said: &TurnReading) -> TurnMeaning {
+    pub fn read(mut self, said: &TurnReading) -> Verdict {
         self.assume |= said.assume;
-        TurnMeaning(match (&said.objection, self.follow_up_in(said, last_words(&said.text))) {
+        match (&said.objection, self.follow_up_in(said, last_words(&said.text))) {
             (Some(_), Some(_)) => Verdict::asking("a follow-up has no alternative interpretation"),
             (Some(why), None) => {
                 self.model.object(why);
@@ -213,7 +206,7 @@ impl TurnReader<'_> {
                 let verdict = self.instruction(said, &said.text);
                 self.instead_or_besides(said, verdict)
             }
-        })
+        }
     }
 
     /// "Actually, …" may take the place of the last mission while that is open. Nothing is cancelled on a guess.
@@ -226,7 +219,7 @@ impl TurnReader<'_> {
             Words::Household(_) => None,
         };
         let context = request.as_ref().zip(last.as_ref());
-        if !internal::may_correct(&said.text, context) {
+        if !lamma_lm::may_correct(&said.text, context) {
             return verdict;
         }
         let replaces = format!("Does that replace the last mission, {id}?");
@@ -253,7 +246,7 @@ impl TurnReader<'_> {
                     return Verdict::Ask(question, offered);
                 };
                 offered.insert(0, instead(first));
-                offered.truncate(internal::MOST_READINGS);
+                offered.truncate(lamma_lm::MOST_READINGS);
                 Verdict::Ask(format!("{question} {replaces}"), offered)
             }
             Verdict::Fail(..) => verdict,
@@ -354,7 +347,7 @@ impl TurnReader<'_> {
         let request = self.request(said, vocabulary);
         if let Some(Previous { id, asked: Some(asked), .. }) = &said.previous
             && turn.rest == said.text
-            && internal::only_names(&request, &turn.rest).is_some()
+            && lamma_lm::only_names(&request, &turn.rest).is_some()
             && let Verdict::Act(mut completed) = self.instruction(said, &with_answer(asked, &turn.rest))
         {
             if let Some(mission) = &mut completed.mission {
@@ -363,7 +356,7 @@ impl TurnReader<'_> {
             completed.settles = Some(id.clone());
             return Verdict::Act(completed);
         }
-        if turn.rule.is_none() && turn.delay.is_none() && internal::is_prohibition(&request, &turn.rest) {
+        if turn.rule.is_none() && turn.delay.is_none() && lamma_lm::is_prohibition(&request, &turn.rest) {
             offered = Vec::from_iter(self.rule(said, &turn.rest).ok());
         }
         Verdict::Ask(question, offered)
@@ -392,7 +385,7 @@ impl TurnReader<'_> {
     fn follow_up_in(&self, said: &TurnReading, text: &str) -> Option<FollowUp> {
         FollowUp::of(text).filter(|follow_up| match (follow_up, &self.words) {
             (FollowUp::Back(Some(words)) | FollowUp::Same(words), Words::World(vocabulary)) => {
-                internal::only_names(&self.request(said, vocabulary), words).is_some()
+                lamma_lm::only_names(&self.request(said, vocabulary), words).is_some()
             }
             (FollowUp::Back(Some(_)) | FollowUp::Same(_), Words::Household(_)) => false,
             _ => true,
@@ -416,15 +409,15 @@ impl TurnReader<'_> {
         };
         let request = self.request(said, vocabulary);
         let mut last = meaning_of(last);
-        let named = |words: &String| internal::only_names(&request, words).unwrap_or_default();
+        let named = |words: &String| lamma_lm::only_names(&request, words).unwrap_or_default();
         let ranked = match follow_up {
             FollowUp::Back(words) => {
-                internal::back(&request, &last, &previous.origins, words.as_ref().map(named).as_ref())
+                lamma_lm::back(&request, &last, &previous.origins, words.as_ref().map(named).as_ref())
             }
-            FollowUp::Same(words) => internal::same_for(&request, &last, &named(words)),
+            FollowUp::Same(words) => lamma_lm::same_for(&request, &last, &named(words)),
             FollowUp::Again | FollowUp::Cancel => {
                 last.extent.again = true;
-                internal::Ranked::Understood(last)
+                lamma_lm::world::Interpretation::Understood(last)
             }
         };
         Interpreted { is_parsed: true, ..interpreted(ranked, vocabulary, &said.state.facts) }.into()
@@ -433,12 +426,12 @@ impl TurnReader<'_> {
 
 /// The last mission as a correction changes it.
 fn corrected(request: &WorldRequest<'_>, last: &Meaning) -> Option<Directive> {
-    let whole = internal::Ranked::Understood(internal::corrected(request, last)?);
+    let whole = lamma_lm::world::Interpretation::Understood(lamma_lm::corrected(request, last)?);
     interpreted(whole, request.vocabulary, request.facts).into_candidates().pop().map(Into::into)
 }
 
 /// The last answer, or else the instruction.
 fn last_words(text: &str) -> &str {
-    let (instruction, answers) = internal::split(text);
+    let (instruction, answers) = lamma_lm::split(text);
     answers.last().copied().unwrap_or(instruction)
 }

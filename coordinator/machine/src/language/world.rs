@@ -6,34 +6,18 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
-use lamma_lm::internal::{self, Heard, Note, Ranked};
-use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
-use lamma_lm::{LanguageModel, Script};
+use lamma_lm::world::{Interpretation, Meaning, Vocabulary, WorldRequest};
+use lamma_lm::{Heard, LanguageModel};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planning::mission::bans::{Ban, deadlines};
 use lamma_planning::mission::constraints::MissionConstraint;
 use lamma_planning::mission::instruction::Instruction;
-use lamma_planning::mission::released::Understood;
-use lamma_planning::mission::understand::{GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal};
+use lamma_planning::mission::understand::{GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal, Understood};
 
-use super::author::Author;
 use super::interpreted::{Candidate, Interpreted};
-use crate::baselines::written::{NotWritten, WriteInput};
 
 /// Reads an instruction with a chat model or, if the model is the built-in one, with the grammar.
-pub fn in_world(
-    model: &mut dyn LanguageModel,
-    vocabulary: &Vocabulary,
-    facts: &BTreeSet<GroundAtom>,
-    instruction: &Instruction,
-    cancel: &AtomicBool,
-) -> Understood {
-    interpret(model, vocabulary, facts, instruction, cancel).into_understood()
-}
-
-/// Like [`in_world`], but keeps the read-back, or the readings that a question offers.
-#[doc(hidden)]
 pub fn interpret(
     model: &mut dyn LanguageModel,
     vocabulary: &Vocabulary,
@@ -43,11 +27,11 @@ pub fn interpret(
 ) -> Interpreted {
     let Instruction { text, assume, deadline } = instruction;
     let request = WorldRequest { vocabulary, facts, instruction: text, assume: *assume, deadline: *deadline };
-    match model.rank(&request, cancel) {
-        Ok(ranked) => Interpreted {
+    match model.interpret(&request, cancel) {
+        Ok(interpretation) => Interpreted {
             stand_in: model.stand_in(),
-            is_parsed: model.name() == "offline" && is_parsed(&ranked, &request),
-            ..interpreted(ranked.extended(&request), vocabulary, facts)
+            is_parsed: model.name() == "offline" && is_parsed(&interpretation, &request),
+            ..interpreted(interpretation.extended(&request), vocabulary, facts)
         },
         Err(error) => Understood::from(error).into(),
     }
@@ -55,30 +39,30 @@ pub fn interpret(
 
 /// Whether the built-in model's reading is the grammar's own. It may be a proposal that was assumed, or depend on where
 /// an answer was put into the instruction.
-fn is_parsed(ranked: &Ranked, request: &WorldRequest<'_>) -> bool {
-    let Ranked::Understood(meaning) = ranked else { return false };
-    let (instruction, answers) = internal::split(request.instruction);
+fn is_parsed(interpretation: &Interpretation, request: &WorldRequest<'_>) -> bool {
+    let Interpretation::Understood(meaning) = interpretation else { return false };
+    let (instruction, answers) = lamma_lm::split(request.instruction);
     if answers.is_empty() && !request.assume {
         return true;
     }
     let instruction = answers.last().copied().unwrap_or(instruction);
-    let alone = internal::read(&WorldRequest { instruction, assume: false, ..*request });
+    let alone = lamma_lm::read(&WorldRequest { instruction, assume: false, ..*request });
     matches!(alone, Heard::Sure(own) if own == *meaning)
 }
 
 pub(super) fn interpreted(
-    ranked: Ranked,
+    interpretation: Interpretation,
     vocabulary: &Vocabulary,
     facts: &BTreeSet<GroundAtom>,
 ) -> Interpreted {
     let candidate = |mut meaning: Meaning| {
         let (read_back, unused) =
-            (internal::read_back(&meaning, vocabulary, facts), std::mem::take(&mut meaning.unused));
+            (lamma_lm::read_back(&meaning, vocabulary, facts), std::mem::take(&mut meaning.unused));
         Candidate::new(read_back, understanding(meaning), &unused)
     };
-    match ranked {
-        Ranked::Understood(meaning) => Interpreted::sure(candidate(meaning)),
-        Ranked::Clarify(question, readings) => {
+    match interpretation {
+        Interpretation::Understood(meaning) => Interpreted::sure(candidate(meaning)),
+        Interpretation::Clarify(question, readings) => {
             Interpreted::asking(question, readings.into_iter().map(candidate).collect())
         }
     }
@@ -88,11 +72,11 @@ pub(super) fn interpreted(
 /// search from being a proof.
 pub(super) fn meaning_of(mission: &MissionSpec) -> Meaning {
     let mut meaning = Meaning::default();
-    meaning.assumptions.extend(mission.assumptions.iter().filter(|note| note.narrows()).map(Note::to_string));
+    meaning.assumptions.extend(mission.assumptions.iter().filter(|note| note.narrows()).cloned());
     meaning.extent = mission.extent;
     let deadlines = deadlines(&mission.bans);
     for subgoal in &mission.subgoals {
-        let mut step = internal::step(subgoal.goal.clone());
+        let mut step = lamma_lm::step(subgoal.goal.clone());
         step.after.clone_from(&subgoal.after);
         step.lasting = subgoal.lasting;
         step.robots = subgoal.meant_for.iter().map(Name::new).collect();
@@ -102,7 +86,7 @@ pub(super) fn meaning_of(mission: &MissionSpec) -> Meaning {
     meaning.invariants.extend(mission.bans.iter().filter_map(Ban::invariant).cloned());
     for ban in mission.bans.iter().filter_map(Ban::action) {
         let args = ban.pattern().into_iter().map(|arg| arg.map(Name::new)).collect();
-        meaning.forbidden.push(internal::forbidden(Name::new(&ban.skill), args));
+        meaning.forbidden.push(lamma_lm::world::Forbidden::new(Name::new(&ban.skill), args));
     }
     meaning
 }
@@ -142,65 +126,8 @@ fn understanding(meaning: Meaning) -> MissionSpec {
     MissionSpec {
         subgoals,
         goal: ScoreGoal { groups },
-        assumptions: Note::decode_all(&meaning.assumptions),
+        assumptions: meaning.assumptions,
         bans,
         extent: meaning.extent,
-    }
-}
-
-/// The [`Author`] for one instruction in any world.
-pub struct WorldAuthor {
-    vocabulary: Vocabulary,
-    instruction: Instruction,
-    model: Box<dyn LanguageModel>,
-}
-
-impl WorldAuthor {
-    /// `model` is what [`lamma_lm::from_spec`] returns.
-    pub fn new(vocabulary: Vocabulary, instruction: Instruction, model: Box<dyn LanguageModel>) -> Self {
-        Self { vocabulary, instruction, model }
-    }
-}
-
-impl Author for WorldAuthor {
-    fn understand(&mut self, facts: BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Understood {
-        in_world(self.model.as_mut(), &self.vocabulary, &facts, &self.instruction, cancel)
-    }
-
-    fn understand_anew(&mut self, facts: BTreeSet<GroundAtom>, why: &str, cancel: &AtomicBool) -> Understood {
-        self.model.object(why);
-        self.understand(facts, cancel)
-    }
-
-    fn interpret(
-        &mut self,
-        facts: BTreeSet<GroundAtom>,
-        why: Option<&str>,
-        cancel: &AtomicBool,
-    ) -> Interpreted {
-        if let Some(why) = why {
-            self.model.object(why);
-        }
-        interpret(self.model.as_mut(), &self.vocabulary, &facts, &self.instruction, cancel)
-    }
-
-    fn order(
-        &mut self,
-        plans: &[String],
-        check: &dyn Fn(&[Vec<usize>]) -> Vec<String>,
-        cancel: &AtomicBool,
-    ) -> Result<Vec<Vec<usize>>, String> {
-        self.model.order(plans, check, self.instruction.deadline, cancel).map_err(|error| error.to_string())
-    }
-
-    fn write(
-        &mut self,
-        _: &WriteInput,
-        _: &dyn Fn(&Script) -> Vec<String>,
-        _: &AtomicBool,
-    ) -> Result<Script, NotWritten> {
-        Err(NotWritten::Failed(
-            "methods without a planner are only supported in the household; use --method lamma-p".into(),
-        ))
     }
 }

@@ -9,8 +9,8 @@ use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::auction::{Planned, Request};
 use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::team_plan::TeamPlan;
-use lamma_protocol::internal::Entry;
 use lamma_protocol::message::EventKind;
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
 
 use crate::machine::{Coordinator, Objective};
@@ -28,7 +28,6 @@ pub(crate) struct Arrivals {
 
 impl Coordinator {
     /// Sets the time at which each sub-goal of the given mission arrives, before the first input.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_arrivals(mut self, times: Vec<Time>) -> Self {
         let subgoals = self.subgoals().iter().take(times.len());

@@ -10,8 +10,8 @@ use lamma_planner::timed::TimedInterpreter;
 use lamma_planning::mission::result::{Deviation, MemberLoss, OutcomeKind};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_planning::team::equipment::Channels;
+use lamma_protocol::Stage;
 use lamma_protocol::attempt::is_obstructed;
-use lamma_protocol::internal::Stage;
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 

@@ -32,7 +32,6 @@ pub(crate) struct Care {
 impl Coordinator {
     /// Sets the world's `[on_request]` and `[restore]`, before the first input. With `has_literal_goals`, only
     /// instructions are tidied after by default.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_conduct(self, conduct: Conduct, has_literal_goals: bool) -> Self {
         let roles =
@@ -55,7 +54,6 @@ impl Coordinator {
     }
 
     /// Whether a run's instruction is to be read for a team that tidies up.
-    #[doc(hidden)]
     pub fn tidies_after_instructions(&self) -> bool {
         self.tidies(true, None)
     }

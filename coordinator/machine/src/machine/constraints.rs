@@ -2,16 +2,14 @@
 
 use std::sync::Arc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Metric};
-use lamma_pddl::internal::{Formula, Phase, TaskConstraints, parse_constraint};
-use lamma_planner::WorldState;
-use lamma_planner::internal::{Instance, Monitor, Monitors, Snapshot};
+use lamma_pddl::{Formula, Name, Phase, TaskConstraints, parse_constraint};
+use lamma_planner::{Instance, Monitor, Monitors, Snapshot, WorldState};
 use lamma_planning::mission::bans::preferences;
 use lamma_planning::plan::constraints::judge;
 use lamma_planning::plan::request::{ActiveConstraints, Request};
 use lamma_planning::plan::team_plan::TeamPlan;
-use lamma_protocol::internal::MonitorRecord;
+use lamma_protocol::MonitorRecord;
 
 use crate::machine::Coordinator;
 use crate::machine::state::ConstraintOutcome;
@@ -30,7 +28,6 @@ impl ConstraintOutcome {
 
 impl Coordinator {
     /// Sets the constraints and preferences of the team's task, before the first input.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_constraints(self, constraints: TaskConstraints) -> Self {
         Coordinator { constraints: Arc::new(constraints), ..self }

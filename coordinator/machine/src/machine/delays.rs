@@ -6,10 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_planning::plan::request::Delay;
 use lamma_planning::plan::retime::retimed;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
-use lamma_protocol::internal::{Entry, OperatorInput, Pace, StepId};
+use lamma_protocol::message::OperatorInput;
+use lamma_protocol::record::Entry;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::{AgentId, Pace, StepId, StepIndex};
 
 use crate::machine::phase::Following;
 use crate::machine::{Coordinator, Recovery};
@@ -40,8 +41,7 @@ impl Paces {
 impl Coordinator {
     fn repairs_delays(&self) -> bool {
         // A standing team's dispatcher gives each job to a robot that is free for it.
-        let moves_jobs =
-            self.fleet.policy.plans_by_itself && !self.is_written() && !self.options.has_frozen_repairs();
+        let moves_jobs = self.fleet.policy.plans_by_itself && !self.is_written();
         (moves_jobs || self.mission.allowance.has_traffic)
             && matches!(self.options.recovery, Recovery::Repair | Recovery::Replan)
     }

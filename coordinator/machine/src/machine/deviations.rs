@@ -1,7 +1,7 @@
 //! Notes a run's deviations. They are journalled with the mission, and end up in its result.
 
 use lamma_planning::mission::result::{Deviation, DeviationCode, MemberLoss, OutcomeKind};
-use lamma_protocol::internal::Output;
+use lamma_protocol::Output;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;

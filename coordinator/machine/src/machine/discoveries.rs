@@ -7,13 +7,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::{Hidden, marker};
+use lamma_pddl::{Hidden, marker};
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::team_plan::{TimedStep, ground_act};
 use lamma_planning::plan::uncertainty::Uncertainty;
-use lamma_protocol::internal::{Entry, OperatorInput};
-use lamma_protocol::message::EventKind;
+use lamma_protocol::message::{EventKind, OperatorInput};
+use lamma_protocol::record::Entry;
 use lamma_structure::{PartialState, requirements};
 
 use crate::machine::Coordinator;
@@ -24,7 +24,6 @@ const MOST_FRUITLESS_PLANS: u32 = 8;
 
 impl Coordinator {
     /// Sets what is hidden, before the first input.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_hidden(self, hidden: Hidden) -> Self {
         Coordinator { hidden: Arc::new(hidden), ..self }

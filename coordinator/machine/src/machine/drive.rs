@@ -1,41 +1,24 @@
 //! The coordinator as a state machine.
 
-use lamma_protocol::internal::{Input, Output, released_methods};
-use lamma_protocol::{JobId, Machine, Tick};
+use lamma_protocol::{Input, JobId, Machine, Output, Tick};
 
 use crate::machine::Coordinator;
-use crate::machine::work::{Work, WorkDone};
+use crate::machine::work::{Done, Work};
 
-/// A coordinator that hands out all its long work, so that it answers and notices losses while an auction computes.
-pub struct Responsive(pub Coordinator);
-
-impl Machine for Responsive {
+/// It hands out all its long work, so that it answers and notices losses while an auction computes.
+impl Machine for Coordinator {
     type Job = Work;
-    type Done = WorkDone;
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, WorkDone>) {
-        self.0.input(now, input);
+    type Done = Done;
+    fn handle(&mut self, now: Tick, input: Input<'_, Done>) {
+        self.input(now, input);
     }
 
-    fn poll_typed(&mut self) -> Option<Output<Work>> {
-        self.0.next_output()
-    }
-
-    fn poll_timeout(&self) -> Option<Tick> {
-        self.0.next_timeout()
-    }
-}
-
-impl Coordinator {
-    pub(crate) fn next_output(&mut self) -> Option<Output<Work>> {
+    fn poll_output(&mut self) -> Option<Output<Work>> {
         self.outbox.outputs.pop_front()
     }
 
-    /// The time of the last input.
-    pub(crate) fn now(&self) -> Tick {
-        self.now
+    fn poll_timeout(&self) -> Option<Tick> {
+        self.next_timeout()
     }
 }
 

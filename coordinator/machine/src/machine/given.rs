@@ -9,7 +9,6 @@ use crate::machine::phase::Phase;
 
 impl Coordinator {
     /// Sets the plan that its options hold as text, before the first input.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_given_plan(self, plan: Option<GivenPlan>) -> Self {
         Coordinator { given_plan: plan.map(Arc::new), ..self }

@@ -2,7 +2,7 @@
 
 use lamma_planning::mission::result::{Deviation, MemberLoss};
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Entry;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;

@@ -15,9 +15,8 @@ use std::collections::BTreeMap;
 use lamma_planning::mission::result::ActionResult;
 use lamma_planning::plan::allocation::Allocation;
 use lamma_planning::plan::team_plan::TeamPlan;
-use lamma_protocol::internal::{Order, Output};
-use lamma_protocol::message::Share;
-use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
+use lamma_protocol::message::{Order, Share};
+use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use crate::fleet::roster::Losses;

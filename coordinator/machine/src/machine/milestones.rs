@@ -26,7 +26,7 @@ use crate::machine::Coordinator;
 pub(crate) struct Watch {
     /// The lasting sub-goals that have been reached in their turn. `reached_on_the_way` has the intermediate ones.
     passed: BTreeSet<usize>,
-    /// The last frame that was judged. `None` before the first plan, and in journals of releases up to 0.1.8.
+    /// The last frame that was judged. `None` before the first plan, and if the journal has none.
     last: Option<Snapshot>,
     /// How many steps of the present plan each member had done by then.
     done: Vec<StepIndex>,
@@ -47,12 +47,12 @@ struct Snapshot {
 }
 
 impl Watch {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.last.is_none()
     }
 
     /// The present plan's steps between two counts for each member, in the order of its timeline.
-    pub fn steps_between<'p>(
+    pub(crate) fn steps_between<'p>(
         &mut self,
         plan: &'p TeamPlan,
         from: &[StepIndex],
@@ -208,18 +208,6 @@ impl Coordinator {
         running.retain(|step| watch.last.is_some() && !watch.running.contains(step));
         watch.running.extend(running);
         self.mission.closing = Some(plan);
-    }
-
-    /// A journal of 0.1.8 has no state to replay from. For the plan that it ends in, an intermediate sub-goal counts as
-    /// reached once its packages are done.
-    fn trust_plan(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
-        let Some(understanding) = &self.mission.understanding else { return };
-        for (s, _) in understanding.subgoals.iter().enumerate().filter(|(_, subgoal)| !subgoal.lasting) {
-            let mut ends = plan.ends.iter().filter(|e| e.subgoals.contains(&s)).peekable();
-            if ends.peek().is_some() && ends.all(|e| done.get(e.member) >= Some(&e.done)) {
-                self.mission.reached_on_the_way.insert(s);
-            }
-        }
     }
 
     fn judge_frame(&mut self, plan: Option<&TeamPlan>, done: &[StepIndex]) {

@@ -31,16 +31,15 @@ mod running;
 pub mod service;
 pub(crate) mod state;
 mod stopwatch;
-#[doc(hidden)]
+mod stored;
 pub mod tally;
 mod withheld;
 pub mod work;
 
 use std::sync::{Arc, OnceLock};
 
-use lamma_pddl::Timing;
 use lamma_pddl::ast::Metric;
-use lamma_pddl::internal::{Hidden, TaskConstraints};
+use lamma_pddl::{Hidden, TaskConstraints, Timing};
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
@@ -52,19 +51,17 @@ use lamma_planning::plan::allocation::AllocationRule;
 use lamma_planning::plan::given::GivenPlan;
 use lamma_planning::plan::own_methods::OwnAllocator;
 use lamma_planning::team::Team;
-use lamma_protocol::internal::{Input, Output, Packet, Payload, Report};
 use lamma_protocol::liveness::Liveness;
-use lamma_protocol::message::EventKind;
-use lamma_protocol::{AgentId, JobId, Revision, Tick};
+use lamma_protocol::message::{EventKind, Report};
+use lamma_protocol::{AgentId, Envelope, Input, JobId, Message, Output, Revision, Tick};
 
 use crate::fleet::Fleet;
 use crate::fleet::patience::Patience;
 use crate::language::question::Reply;
 use crate::machine::phase::Phase;
 use crate::machine::state::MissionState;
-use crate::machine::work::{Done, WorkDone};
+use crate::machine::work::Done;
 
-pub use drive::Responsive;
 pub use drive::map_job;
 use memory::Journalling;
 pub use options::{Objective, Options, PlanFile, Recovery, Tidy};
@@ -167,7 +164,6 @@ impl Coordinator {
     }
 
     /// Sets the allocator that its options name, before the first input.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_allocator(self, allocator: Option<Arc<dyn OwnAllocator>>) -> Self {
         Coordinator { allocator, ..self }
@@ -256,18 +252,18 @@ impl Coordinator {
         }
     }
 
-    fn message(&mut self, revision: Revision, payload: Payload) {
-        if matches!(payload, Payload::Stop(_) | Payload::Liveness(_)) {
+    fn message(&mut self, revision: Revision, message: Message) {
+        if matches!(message, Message::Stop(_) | Message::Liveness(_)) {
             if self.fleet.commanded.is_some_and(|seen| revision <= seen) {
                 return;
             }
             self.fleet.commanded = Some(revision);
         }
-        match payload {
-            Payload::Stop(_) => self.stop(),
-            Payload::Liveness(liveness) => self.liveness(liveness),
-            Payload::Report(agent, report) => self.report(agent, revision, report),
-            Payload::FactTable { facts, numbering, objects } => {
+        match message {
+            Message::Stop(_) => self.stop(),
+            Message::Liveness(liveness) => self.liveness(liveness),
+            Message::Report(agent, report) => self.report(agent, revision, report),
+            Message::FactTable { facts, numbering, objects } => {
                 if self.fleet.view.learn(facts, numbering, objects) {
                     self.follow_objects();
                     // The last frame may speak of an added robot that was not known then.
@@ -342,14 +338,14 @@ impl Coordinator {
 }
 
 impl Coordinator {
-    pub(crate) fn input(&mut self, now: Tick, input: Input<'_, WorkDone>) {
+    pub(crate) fn input(&mut self, now: Tick, input: Input<'_, Done>) {
         self.set_now(now);
         if self.running_attempts().next().is_some() || self.awaits_timed_literal() {
             self.fleet.active_at = now;
         }
         // Most inputs of a large team are routine reports. Work per report that grows with the team would be quadratic.
         let is_routine = match &input {
-            Input::Message(_, Packet { payload: Payload::Report(agent, report), .. }) => {
+            Input::Message(_, Envelope { message: Message::Report(agent, report), .. }) => {
                 report.refused.is_none()
                     && report.broken.is_none()
                     && self.fleet.roster.lost_reason(*agent).is_none()
@@ -357,7 +353,7 @@ impl Coordinator {
             _ => false,
         };
         match input {
-            Input::Message(_, packet) => self.message(packet.revision, packet.payload),
+            Input::Message(_, envelope) => self.message(envelope.revision, envelope.message),
             Input::Frame(frame) => {
                 let generation = self.fleet.view.generation();
                 let is_new = self.fleet.view.see(&frame).unwrap_or_else(|error| {
@@ -377,18 +373,16 @@ impl Coordinator {
                 }
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }
-            Input::Done(job, WorkDone(Done::Replied(done))) => self.done(job, done),
-            Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
+            Input::Done(job, Done::Replied(done)) => self.done(job, done),
+            Input::Done(job, Done::Resumed(progress)) => self.auction_stopped(job, progress),
             // Only a standing team asks for this work, and it takes the results itself.
             Input::Done(
                 _,
-                WorkDone(
-                    Done::Alone(_)
-                    | Done::Enquired(_)
-                    | Done::Examined(_)
-                    | Done::RuleRead(_)
-                    | Done::TurnRead(_),
-                ),
+                Done::Alone(_)
+                | Done::Enquired(_)
+                | Done::Examined(_)
+                | Done::RuleRead(_)
+                | Done::TurnRead(_),
             ) => {}
             Input::Timeout => self.timeout(),
             // A hint that a peer is gone is ignored: only the supervisor's word or a lack of progress counts.

@@ -11,8 +11,8 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Init, TypedName};
 use lamma_planner::interpreter::InterpretError;
 use lamma_planning::team::{Member, Team};
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Object, is_channel};
+use lamma_protocol::message::Object;
+use lamma_protocol::{AgentId, is_channel};
 
 use crate::fleet::Followed;
 use crate::machine::{Coordinator, tally};

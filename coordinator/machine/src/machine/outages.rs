@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planning::mission::result::{ActionResult, DeviationCode};
 use lamma_planning::plan::team_plan::TimedStep;
-use lamma_protocol::internal::{EndedStep, Entry, Holdup, Outages};
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Epoch, StepIndex};
+use lamma_protocol::{AgentId, EndedStep, Epoch, Holdup, Outages, StepIndex};
 
 use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Recovery};

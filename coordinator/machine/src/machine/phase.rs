@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lamma_planning::auction::{Auction, Stage, StageLog};
 use lamma_planning::plan::allocation::Allocation;
 use lamma_planning::plan::team_plan::TeamPlan;
-use lamma_protocol::internal::Step;
+use lamma_protocol::message::Step;
 use lamma_protocol::{AgentId, JobId, PackageId, StepIndex, Tick};
 
 /// Where the run is.
@@ -42,7 +42,7 @@ pub(crate) enum Phase {
 
 impl Phase {
     /// Whether a plan is being made or carried out, which a change of the team makes void.
-    pub fn has_plan(&self) -> bool {
+    pub(crate) fn has_plan(&self) -> bool {
         !matches!(
             self,
             Phase::Joining
@@ -55,7 +55,7 @@ impl Phase {
     }
 
     /// The phase's name for people.
-    pub fn label(&self) -> &'static str {
+    pub(crate) fn label(&self) -> &'static str {
         match self {
             Phase::Joining => "joining",
             Phase::Granting => "granting",

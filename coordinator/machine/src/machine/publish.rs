@@ -5,21 +5,22 @@
 
 use std::collections::VecDeque;
 
-use lamma_lm::internal::Note;
+use lamma_lm::Note;
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::{FaultResult, OutcomeKind};
 use lamma_planning::plan::allocation::Allocation;
-use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{Directive, Entry, OperatorInput, Order, Output, Payload, Refusal};
-use lamma_protocol::message::{Event, EventKind, Grant, Outcome};
-use lamma_protocol::{AgentId, Epoch, JobId, SaidToEach, Tick};
+use lamma_protocol::message::{
+    Directive, Event, EventKind, Grant, MAX_INTERVENTIONS, OperatorInput, Order, Outcome, Refusal,
+};
+use lamma_protocol::record::Entry;
+use lamma_protocol::{AgentId, Epoch, JobId, Message, Output, SaidToEach, Tick};
 
 use crate::fleet::receipts::Receipts;
 use crate::language::question::Question;
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
 use crate::machine::phases::decomposing::shortened;
-use crate::machine::work::{Work, WorkKind};
+use crate::machine::work::Work;
 
 /// The interval at which the grant, the outcome and due directives are repeated, in milliseconds. A shorter one makes
 /// up for a lost message sooner, at the cost of more traffic.
@@ -144,12 +145,12 @@ impl Coordinator {
             events: self.outbox.events.iter().cloned().collect(),
             result: self.mission.result.clone(),
         };
-        self.outbox.outputs.push_back(Payload::Outcome(outcome).publish());
+        self.outbox.outputs.push_back(Message::Outcome(outcome).publish());
     }
 
     pub(crate) fn say_grant(&mut self) {
         let grant = Grant { epoch: self.fleet.epoch, lost: self.fleet.granted_lost.clone() };
-        let control = Payload::Control {
+        let control = Message::Control {
             grant,
             carry_over: self.fleet.policy.always_carries_over || self.fleet.carries_over,
             inputs: self.fleet.interventions.clone(),
@@ -177,17 +178,17 @@ impl Coordinator {
             return;
         }
         self.outbox.directives.news(agent, directive.clone(), self.now);
-        self.outbox.outputs.push_back(Payload::Directive(agent, directive).publish());
+        self.outbox.outputs.push_back(Message::Directive(agent, directive).publish());
     }
 
     pub(crate) fn spawn(&mut self, job: Question) -> JobId {
-        self.hand_out(WorkKind::Ask(job))
+        self.hand_out(Work::Ask(job))
     }
 
-    pub(crate) fn hand_out(&mut self, kind: WorkKind) -> JobId {
+    pub(crate) fn hand_out(&mut self, work: Work) -> JobId {
         let id = JobId(self.outbox.next_job);
         self.outbox.next_job += 1;
-        self.outbox.outputs.push_back(Output::Spawn(id, Work(kind)));
+        self.outbox.outputs.push_back(Output::Spawn(id, work));
         id
     }
 
@@ -225,7 +226,7 @@ impl Coordinator {
             }
             _ => true,
         };
-        let due = self.outbox.directives.due_by_ref(self.now).filter(is_needed);
-        self.outbox.outputs.extend(due.map(|(agent, d)| Payload::Directive(agent, d.clone()).publish()));
+        let due = self.outbox.directives.due(self.now).filter(is_needed);
+        self.outbox.outputs.extend(due.map(|(agent, d)| Message::Directive(agent, d.clone()).publish()));
     }
 }

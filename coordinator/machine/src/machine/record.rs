@@ -3,8 +3,9 @@
 use lamma_pddl::multi_agent::own_name;
 use lamma_planning::mission::result::RunResult;
 use lamma_planning::plan::team_plan::{PackageEnd, TeamPlan, TimedStep};
-use lamma_protocol::internal::{Entry, Output, Report, Step};
-use lamma_protocol::record::{Gate, Outcome, Plan, PlannedStep, Subtask, Understood};
+use lamma_protocol::Output;
+use lamma_protocol::message::{Report, Step};
+use lamma_protocol::record::{Entry, Gate, Outcome, Plan, PlannedStep, Subtask, Understood};
 
 use crate::machine::Coordinator;
 

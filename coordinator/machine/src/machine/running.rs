@@ -12,10 +12,9 @@ use lamma_planning::auction::KeptStep;
 use lamma_planning::mission::result::DeviationCode;
 use lamma_planning::plan::request;
 use lamma_planning::plan::team_plan::{TeamPlan, ground_act};
-use lamma_protocol::internal::{Cause, Continuity, Moment, Pace, RunningStep, Setback};
-use lamma_protocol::message::EventKind;
+use lamma_protocol::message::{Cause, EventKind};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Epoch, StepIndex};
+use lamma_protocol::{AgentId, Continuity, Epoch, Moment, Pace, RunningStep, Setback, StepIndex};
 
 use crate::machine::state::{CarriedStep, Work};
 use crate::machine::{Coordinator, Recovery};

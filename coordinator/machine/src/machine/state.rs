@@ -2,19 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::Formula;
+use lamma_pddl::{Formula, Name};
 use lamma_planner::WorldState;
 use lamma_planning::auction::{KeptStep, LeftOut};
 use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::{ActionResult, Details, FaultResult};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::team_plan::TeamPlan;
-use lamma_protocol::internal::RunningStep;
 use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Epoch, Tick};
+use lamma_protocol::{AgentId, Epoch, RunningStep, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::milestones::Watch;

@@ -4,10 +4,10 @@
 use std::sync::atomic::AtomicBool;
 
 use lamma_planning::auction::{Auction, Offers, Planned, Progress, Request, Undispatchable, plan_alone};
-use lamma_planning::mission::released::Understood;
+use lamma_planning::mission::understand::Understood;
 use lamma_planning::plan::allocation::NoAllocation;
 use lamma_planning::proof::culprits::{Examination, Finding};
-use lamma_protocol::internal::Answer;
+use lamma_protocol::message::Answer;
 
 use crate::language::author::Author;
 use crate::language::question::{Question, Reply};
@@ -17,10 +17,7 @@ use crate::language::turn::TurnReading;
 
 /// What a coordinator hands to a worker thread.
 #[derive(Debug)]
-pub struct Work(#[doc(hidden)] pub WorkKind);
-
-#[derive(Debug)]
-pub enum WorkKind {
+pub enum Work {
     Ask(Question),
     Resume(Auction<'static>, Vec<Answer>),
     /// A standing team's call for bids on new missions.
@@ -29,16 +26,13 @@ pub enum WorkKind {
     Alone(Box<Request>),
     /// A standing team's check whether a mission is possible, and what is in its way.
     Examine(Box<Examination>),
-    /// The reading of a standing team's rule in English; see [`run_rule_reading`].
+    /// The reading of a standing team's rule in English.
     ReadRule(RuleReading),
-    /// The reading of an instruction to a standing team; see [`run_turn_reading`].
+    /// The reading of an instruction to a standing team.
     ReadTurn(Box<TurnReading>),
 }
 
 /// What comes back from [`Work`].
-#[derive(Debug)]
-pub struct WorkDone(#[doc(hidden)] pub Done);
-
 #[derive(Debug)]
 pub enum Done {
     Replied(Reply),
@@ -51,59 +45,31 @@ pub enum Done {
 }
 
 impl Work {
-    /// Does the work; `author` answers for the language model.
-    pub fn run(self, author: &mut dyn Author, cancel: &AtomicBool) -> WorkDone {
-        WorkDone(match self.0 {
-            WorkKind::Ask(question) => Done::Replied(question.ask(author, cancel)),
-            WorkKind::Resume(auction, bids) => Done::Resumed(auction.resume(bids)),
-            WorkKind::Enquire(auction, bids) => Done::Enquired(auction.resume(bids)),
-            WorkKind::Alone(request) => Done::Alone(plan_alone(*request, cancel)),
-            WorkKind::Examine(examination) => Done::Examined(examination.run(cancel)),
-            WorkKind::ReadRule(_) => Done::RuleRead(Err(NoRule::Unsupported)),
-            WorkKind::ReadTurn(_) => {
+    /// Does the work; `author` answers for the language model. A standing team's worker does the readings itself.
+    pub fn run(self, author: &mut dyn Author, cancel: &AtomicBool) -> Done {
+        self.run_without_model(cancel).unwrap_or_else(|question| Done::Replied(question.ask(author, cancel)))
+    }
+
+    /// Does the work, unless it is a question for the language model, which is given back.
+    pub fn run_without_model(self, cancel: &AtomicBool) -> Result<Done, Box<Question>> {
+        Ok(match self {
+            Work::Ask(question) => return Err(Box::new(question)),
+            Work::Resume(auction, bids) => Done::Resumed(auction.resume(bids)),
+            Work::Enquire(auction, bids) => Done::Enquired(auction.resume(bids)),
+            Work::Alone(request) => Done::Alone(plan_alone(*request, cancel)),
+            Work::Examine(examination) => Done::Examined(examination.run(cancel)),
+            Work::ReadRule(_) => Done::RuleRead(Err(NoRule::Unsupported)),
+            Work::ReadTurn(_) => {
                 Done::TurnRead(Understood::Failed("this team cannot interpret instructions".into()).into())
             }
         })
     }
 }
 
-/// Does work that needs no language model, and gives any other back.
-pub fn run_without_model(work: Work, cancel: &AtomicBool) -> Result<WorkDone, Box<Work>> {
-    match work.0 {
-        WorkKind::Ask(_) | WorkKind::ReadRule(_) | WorkKind::ReadTurn(_) => Err(Box::new(work)),
-        WorkKind::Resume(auction, bids) => Ok(WorkDone(Done::Resumed(auction.resume(bids)))),
-        WorkKind::Enquire(auction, bids) => Ok(WorkDone(Done::Enquired(auction.resume(bids)))),
-        WorkKind::Alone(request) => Ok(WorkDone(Done::Alone(plan_alone(*request, cancel)))),
-        WorkKind::Examine(examination) => Ok(WorkDone(Done::Examined(examination.run(cancel)))),
-    }
-}
-
-/// Has `read` do the work if it is the reading of a rule, and gives any other back.
-pub fn run_rule_reading(
-    work: Work,
-    read: impl FnOnce(&RuleReading) -> Result<RuleMeaning, NoRule>,
-) -> Result<WorkDone, Box<Work>> {
-    match &work.0 {
-        WorkKind::ReadRule(reading) => Ok(WorkDone(Done::RuleRead(read(reading)))),
-        _ => Err(Box::new(work)),
-    }
-}
-
-/// Has `read` do the work if it is the reading of a standing team's instruction, and gives any other back.
-pub fn run_turn_reading(
-    work: Work,
-    read: impl FnOnce(&TurnReading) -> ReadTurn,
-) -> Result<WorkDone, Box<Work>> {
-    match &work.0 {
-        WorkKind::ReadTurn(reading) => Ok(WorkDone(Done::TurnRead(read(reading)))),
-        _ => Err(Box::new(work)),
-    }
-}
-
-impl WorkDone {
+impl Done {
     /// What the language model has answered, if it was asked to decompose.
     pub fn understood(&self) -> Option<&Understood> {
-        match &self.0 {
+        match self {
             Done::Replied(Reply::Understood(interpreted)) => Some(&interpreted.understood),
             _ => None,
         }

@@ -13,7 +13,7 @@ use super::bidding::exchange::Exchange;
 use super::bidding::local::with_local_bids;
 use super::stages::attempts::Attempts;
 use super::tender;
-use crate::mission::released::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::operations::Unfit;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -55,7 +55,7 @@ pub struct Unrecognised {
 pub fn inspect(team: Arc<Team>, timing: &Timing, state: WorldState, goal: &Condition) -> Inspection {
     let request = Request {
         timing: Arc::new(timing.clone()),
-        subgoals: Understanding::of_parts_in(goal, &team.domain).subgoals,
+        subgoals: MissionSpec::of_parts(goal, &lamma_structure::Subjects::of(&team.domain)).subgoals,
         ..Request::new(team, state)
     };
     let Ok(model) = Model::new(&request) else { return Inspection::default() };

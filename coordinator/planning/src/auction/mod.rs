@@ -29,7 +29,7 @@ pub use alone::plan_alone;
 pub use bidding::exchange::{Addressed, Stage};
 use bidding::exchange::{Course, Exchange, Round};
 pub use bidding::stage_log::StageLog;
-use lamma_protocol::internal::Answer;
+use lamma_protocol::message::Answer;
 pub use offers::{Enquiry, Offers, Undispatchable};
 
 /// An auction between two rounds.

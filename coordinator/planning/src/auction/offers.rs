@@ -266,8 +266,8 @@ mod tests {
                 Progress::Done(offers) => break offers.unwrap(),
                 Progress::Stage(auction, _) => auction.resume(Vec::new()),
                 Progress::Calls(auction, calls) => {
-                    sent.extend(calls.iter().map(|(_, call)| call.clone()));
-                    let bid = |call: &str| Bidder::default().bid_within(&domain, call, 5_000, None, &cancel);
+                    sent.extend(calls.iter().map(|(_, call)| call.problem().to_owned()));
+                    let bid = |call| Bidder::default().bid(&domain, call, 5_000, None, &cancel);
                     auction.resume(calls.iter().map(|(_, call)| bid(call)).collect())
                 }
             };

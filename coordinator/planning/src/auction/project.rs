@@ -19,7 +19,7 @@ pub(super) struct Project<'a> {
 pub(super) fn is_unrouted(request: &Request, analysis: &Analysis<'_>) -> bool {
     let map = &analysis.map;
     let needs_router = map.has_traffic() || map.has_poses() || !map.vehicles.is_empty();
-    let is_plain = request.allocator.is_none() && request.uncertainty.is_none() && !request.is_frozen;
+    let is_plain = request.allocator.is_none() && request.uncertainty.is_none();
     !needs_router && is_plain && analysis.model.objective.is_makespan()
 }
 

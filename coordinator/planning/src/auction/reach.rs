@@ -10,8 +10,7 @@ use lamma_planner::WorldState;
 use lamma_planner::interpreter::InterpretError;
 
 use super::bidding::classes::Classes;
-use crate::mission::action_ban::Ban;
-use crate::mission::carrier;
+use crate::mission::bans::Ban;
 use crate::plan::focus::Focus;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -34,7 +33,7 @@ impl Reachability {
         alive: &[usize],
         bans: &[Ban],
     ) -> Result<Self, InterpretError> {
-        let (timing, available, bans) = (Arc::new(timing.clone()), alive.to_vec(), carrier::decode_all(bans));
+        let (timing, available, bans) = (Arc::new(timing.clone()), alive.to_vec(), bans.to_vec());
         let model = Model::new(&Request { timing, available, bans, ..Request::new(team, state) })?;
         Ok(Reachability { focus: Focus::new(&model), model })
     }
@@ -54,7 +53,6 @@ impl Reachability {
     }
 
     /// Why these members never reach the goal, if a single cause is found.
-    #[doc(hidden)]
     pub fn cause(&self, goal: &Condition, acting: &[usize]) -> Option<String> {
         let obstacles = Obstacles { team: &self.model.team, available: acting };
         let facts = &self.model.whole(&self.model.start).facts;

@@ -12,8 +12,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
-use lamma_bidding::Call;
-use lamma_bidding::internal::price;
+use lamma_bidding::price;
 use lamma_bidding::schema::minimise_time;
 use lamma_pddl::ast::Init;
 use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
@@ -119,7 +118,7 @@ async fn award(
     countdown: Countdown,
 ) -> Result<(), Unfit> {
     let (request, model) = (market.request, market.model);
-    let setup = unplanned_setup(analysis, goals).filter(|_| !request.is_frozen);
+    let setup = unplanned_setup(analysis, goals);
     // The user's allocator must get a bid from every robot that can do a job, whatever its state.
     if let Some(setup) = setup.clone().filter(|_| request.allocator.is_some()) {
         return Err(setup);
@@ -430,8 +429,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn must_be_kept(&self, act: &GroundAct) -> bool {
         let Market { request, model, task, .. } = self.market;
         let still_works = || kept_plan(request, model, &task.lots, &BTreeSet::new());
-        !request.is_frozen
-            && !self.catalogue.analysis.is_project
+        !self.catalogue.analysis.is_project
             && request.uncertainty.is_none()
             && !self.catalogue.analysis.map.has_traffic()
             && self.still_works.get_or_init(still_works).acts().any(|other| other == act)
@@ -544,15 +542,15 @@ impl<'a, 'm> Tender<'a, 'm> {
         let market = self.market;
         let members = &self.catalogue.analysis.members;
         self.asked.extend(calls.iter().map(|call| call.0));
-        let text = |at: usize| {
+        let call = |at: usize| {
             let (robot, excerpt) = calls[at];
             let mut terms = market.terms(members[robot], &excerpt.problem);
             terms.reserve = false;
             terms.outline = excerpt.outline.clone();
             terms.effects.extend(excerpt.effects.iter().cloned());
-            Ok(Call::new(terms, excerpt.problem.clone()).to_string())
+            Ok(terms.call(&excerpt.problem))
         };
-        market.exchange_calls(&Vec::from_iter(calls.iter().map(|call| members[call.0])), text).await
+        market.exchange_calls(&Vec::from_iter(calls.iter().map(|call| members[call.0])), call).await
     }
 
     /// Plans the jobs without a recipe for several robots together.

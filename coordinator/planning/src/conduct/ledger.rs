@@ -10,7 +10,7 @@ use lamma_planner::{GroundAct, GroundCondition, Interpreter, Literal, WorldState
 use lamma_protocol::message::Act;
 use lamma_roles::Roles;
 use lamma_structure::requirements;
-use lamma_world::internal::Conduct;
+use lamma_world::Conduct;
 use serde::{Deserialize, Serialize};
 
 use super::restore::{Asked, Unrestored, are_rivals, covers, holds, is_listed};

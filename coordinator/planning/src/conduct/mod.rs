@@ -8,4 +8,4 @@ pub mod on_request;
 pub mod restore;
 
 pub use lamma_roles::Roles;
-pub use lamma_world::internal::Conduct;
+pub use lamma_world::Conduct;

@@ -7,10 +7,10 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
 use lamma_planner::{Interpreter, Literal};
 use lamma_structure::fillers;
-use lamma_world::internal::{Binding, Conduct, OnRequest};
+use lamma_world::{Binding, Conduct, OnRequest};
 
 use crate::mission::bans::Ban;
-use crate::mission::released::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::team::Team;
 
 /// The steps that none of these goals asks for.
@@ -44,10 +44,10 @@ pub fn unrequested<'a>(
 }
 
 /// Adds the steps that a mission does not ask for to its prohibitions, for whoever judges what was possible.
-pub fn forbid_unrequested(mission: &mut Understanding, conduct: &Conduct, team: &Team) {
+pub fn forbid_unrequested(mission: &mut MissionSpec, conduct: &Conduct, team: &Team) {
     let Ok(interpreter) = team.interpreter() else { return };
     let bans = unrequested(conduct, team, &interpreter, mission.subgoals.iter().map(|subgoal| &subgoal.goal));
-    mission.bans.extend(bans.iter().filter_map(Ban::action).cloned());
+    mission.bans.extend(bans);
 }
 
 /// The values of the step's variables for which a literal permits it.

@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, Term};
-use lamma_pddl::internal::substitute;
+use lamma_pddl::{Name, substitute};
 use lamma_planner::{Interpreter, Literal, WorldState};
 use lamma_roles::{Role, Roles};
 use lamma_structure::fillers;
-use lamma_world::internal::{Conduct, RestoreRule};
+use lamma_world::{Conduct, RestoreRule};
 
 use crate::mission::understand::Subgoal;
 

@@ -5,23 +5,23 @@ use serde::{Deserialize, Serialize};
 
 /// An act that nobody may do to a thing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ban {
+pub struct ActionBan {
     /// `OpenObject`
     pub skill: String,
-    /// `Fridge_1`, or an argument pattern in parentheses: see [`Ban::matching`].
+    /// `Fridge_1`, or an argument pattern in parentheses: see [`ActionBan::matching`].
     pub object: String,
     /// Only with this in hand: `Egg_1` may not be put into `Microwave_1`.
     pub item: Option<String>,
 }
 
-impl Ban {
+impl ActionBan {
     /// Forbids an action with these arguments, the actor first. `None` and missing arguments match any object.
     pub fn matching(action: &str, args: &[Option<impl AsRef<str>>]) -> Self {
         let args: Vec<&str> = args.iter().map(|arg| arg.as_ref().map_or("*", AsRef::as_ref)).collect();
         Self { skill: action.to_owned(), object: format!("({})", args.join(" ")), item: None }
     }
 
-    /// The forbidden arguments, as given to [`Ban::matching`].
+    /// The forbidden arguments, as given to [`ActionBan::matching`].
     pub fn pattern(&self) -> Vec<Option<&str>> {
         match self.object.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')) {
             Some(args) => args.split_whitespace().map(|arg| (arg != "*").then_some(arg)).collect(),

@@ -6,12 +6,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain};
-use lamma_pddl::internal::{Formula, all, preserves};
+use lamma_pddl::{Formula, Name, all, preserves};
 use lamma_protocol::message::Act;
 
-use super::action_ban::Ban as ActionBan;
+use super::action_ban::ActionBan;
 use super::constraints::MissionConstraint;
 use super::patterns::{Pattern, excluding};
 

@@ -3,32 +3,19 @@
 use std::fmt;
 
 use lamma_pddl::ast::Condition;
-use lamma_pddl::internal::{Constraint, Formula};
+use lamma_pddl::{Constraint, Formula};
 use serde::{Deserialize, Serialize};
-
-use super::text;
 
 /// What a mission asks for beside its goals and prohibitions.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum MissionConstraint {
     /// A goal is reached by this logical time.
-    Within {
-        time: f64,
-        #[serde(with = "text::condition")]
-        goal: Condition,
-    },
+    Within { time: f64, goal: Condition },
     /// No step makes this false.
-    Always {
-        #[serde(with = "text::condition")]
-        condition: Condition,
-    },
+    Always { condition: Condition },
     /// A preference of the problem that is planned for, and may be given up.
-    Preference {
-        name: String,
-        #[serde(with = "text::formula")]
-        constraint: Formula,
-    },
+    Preference { name: String, constraint: Formula },
 }
 
 impl MissionConstraint {

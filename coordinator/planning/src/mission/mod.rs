@@ -4,7 +4,6 @@
 
 pub mod action_ban;
 pub mod bans;
-pub mod carrier;
 pub mod constraints;
 pub mod deadlines;
 pub mod instruction;
@@ -13,10 +12,10 @@ pub mod parts;
 pub(crate) mod patterns;
 mod preferences;
 pub mod reading;
-pub mod released;
 pub mod result;
 pub mod same_robot;
 mod stand_ins;
+mod stored;
 pub mod text;
 pub mod understand;
 
@@ -24,9 +23,8 @@ use std::collections::BTreeMap;
 
 use lamma_bidding::schema::{atoms, conjuncts};
 use lamma_pddl::ast::{Condition, Term};
-use lamma_structure::Subjects;
+pub use lamma_structure::Subjects;
 
-use released::Understanding;
 use understand::{GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal};
 
 /// What is wanted, and how the coordinator comes to a plan for it.
@@ -34,9 +32,9 @@ use understand::{GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal};
 pub enum Mission {
     /// Sub-tasks are allocated, planned by each robot on its own and combined: the paper's way. Without an
     /// understanding the language model is asked for one.
-    Divide(Option<Understanding>),
+    Divide(Option<MissionSpec>),
     /// An MA-PDDL task that the coordinator knows. It is auctioned too, and falls back on joint search sooner.
-    Joint(Understanding),
+    Joint(MissionSpec),
     /// Like `Joint`, but the coordinator knows nothing except the names: the agents, who trust it, tell it their parts
     /// when they join.
     JointAsTold,
@@ -44,11 +42,10 @@ pub enum Mission {
 
 impl Mission {
     /// What is known to be wanted from the start.
-    #[doc(hidden)]
     pub fn understanding(&self) -> Option<MissionSpec> {
         match self {
-            Mission::Divide(given) => given.clone().map(MissionSpec::from),
-            Mission::Joint(understanding) => Some(understanding.clone().into()),
+            Mission::Divide(given) => given.clone(),
+            Mission::Joint(understanding) => Some(understanding.clone()),
             Mission::JointAsTold => None,
         }
     }

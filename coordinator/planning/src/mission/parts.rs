@@ -9,12 +9,7 @@ use lamma_planner::interpreter::{GroundCondition, GroundExpr};
 use lamma_structure::Subjects;
 
 /// The conjuncts of a goal, those about the same thing together: what happens to one thing is one robot's
-/// affair. A literal is about its first argument; a disjunction that leaves a choice stays whole.
-pub fn independent_parts(goal: &GroundCondition) -> Vec<GroundCondition> {
-    parts_by(goal, &Subjects::default())
-}
-
-/// The same, where a domain shows what each literal is about.
+/// affair. The domain shows what a literal is about; a disjunction that leaves a choice stays whole.
 pub(crate) fn parts_by(goal: &GroundCondition, subjects: &Subjects) -> Vec<GroundCondition> {
     let mut conjuncts = Vec::new();
     flatten(goal, &mut conjuncts);
@@ -51,7 +46,7 @@ fn flatten(goal: &GroundCondition, out: &mut Vec<GroundCondition>) {
 }
 
 /// The condition as the syntax tree has it.
-pub fn condition_from(ground: &GroundCondition) -> Condition {
+pub(crate) fn condition_from(ground: &GroundCondition) -> Condition {
     match ground {
         GroundCondition::And(parts) => Condition::And(parts.iter().map(condition_from).collect()),
         GroundCondition::Or(parts) => Condition::Or(parts.iter().map(condition_from).collect()),
@@ -99,7 +94,7 @@ mod tests {
             fact("in", &["lettuce", "fridge"]),
             fact("sliced", &["tomato"]),
         ])]);
-        let parts = independent_parts(&goal);
+        let parts = parts_by(&goal, &Subjects::default());
         assert_eq!(parts.len(), 2);
         assert_eq!(parts[1].literals().len(), 2, "{parts:?}");
     }
@@ -108,6 +103,6 @@ mod tests {
     fn a_choice_stays_whole() {
         let choice = GroundCondition::Or(vec![fact("in", &["cup", "shelf"]), fact("in", &["mug", "shelf"])]);
         let goal = GroundCondition::And(vec![choice.clone(), fact("dark", &["room"])]);
-        assert_eq!(independent_parts(&goal), [choice, fact("dark", &["room"])]);
+        assert_eq!(parts_by(&goal, &Subjects::default()), [choice, fact("dark", &["room"])]);
     }
 }

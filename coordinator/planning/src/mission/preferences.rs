@@ -1,8 +1,7 @@
 //! Preferred goals are planned for like any other, but the outcome does not depend on them.
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
-use lamma_pddl::internal::{Formula, all};
+use lamma_pddl::{Formula, Name, all};
 
 use super::bans::{Ban, preferences};
 use super::constraints::MissionConstraint;

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 /// One way to read an instruction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Reading {
     /// The mission in English.
     pub text: String,

@@ -1,7 +1,7 @@
 //! Sub-goals for the robot that has done earlier work, as in "…, then return to the dock".
 //!
-//! Such a *follower* has a goal like `(exists (?same-robot - robot) (at ?same-robot dock))`. The released `Subgoal` cannot gain a
-//! field, so the name of the variable says whose goal it is. Its *leaders* are the sub-goals that it follows.
+//! Such a *follower* has a goal like `(exists (?same-robot - robot) (at ?same-robot dock))`. The name of the variable
+//! says whose goal it is, also where the goal is shown or stored. Its *leaders* are the sub-goals that it follows.
 //!
 //! Whenever a robot brings about a fact of a leader, the follower is *bound* to it: its goal gains `(at r1 dock)`. Once
 //! all leaders are reached, the follower is *settled*, and only the bound facts remain. Until then, a repair may give
@@ -10,10 +10,9 @@
 use std::collections::BTreeSet;
 
 use lamma_bidding::schema::atoms;
-use lamma_lm::internal::Follows;
-use lamma_pddl::Name;
+use lamma_lm::Follows;
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::internal::all;
+use lamma_pddl::{Name, all};
 use lamma_planner::interpreter::{Change, GroundExpr, Outcome};
 use lamma_planner::{GroundAct, GroundCondition, Interpreter, Literal, WorldState};
 
@@ -78,7 +77,7 @@ impl<'a> Followers<'a> {
     }
 
     /// The leaders of which a step has brought about a fact, or changed a number.
-    pub fn leaders_served(&self, act: &GroundAct, change: &Change) -> Vec<usize> {
+    pub(crate) fn leaders_served(&self, act: &GroundAct, change: &Change) -> Vec<usize> {
         if self.team.is_equipment_action(&act.action) {
             return Vec::new();
         }
@@ -126,7 +125,7 @@ impl<'a> Followers<'a> {
     }
 
     /// Whether a leader's goal is about any one of several robots.
-    pub fn is_choice_of_robot(&self, leader: usize) -> bool {
+    pub(crate) fn is_choice_of_robot(&self, leader: usize) -> bool {
         let mut goals = self.leaders.iter().filter(|(own, _)| *own == leader);
         goals.any(|(_, goal)| {
             matches!(goal, GroundCondition::Or(_)) && self.robots_in(goal.literals()).len() > 1
@@ -153,7 +152,7 @@ impl<'a> Followers<'a> {
     }
 
     /// The alternatives of a goal that are about no other robot; `None` if there are none.
-    pub fn for_robot(&self, goal: &Condition, robot: &Name) -> Option<Condition> {
+    pub(crate) fn for_robot(&self, goal: &Condition, robot: &Name) -> Option<Condition> {
         let ground = self.interpreter.ground_condition(goal).ok()?;
         Some(condition_from(&self.without_others(ground, robot)?))
     }

@@ -4,37 +4,6 @@ use lamma_protocol::message::Act;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// A condition.
-pub(crate) mod condition {
-    use lamma_pddl::ast::Condition;
-    use lamma_pddl::parse_condition;
-
-    use super::{Deserialize, Deserializer, Error, Serializer};
-
-    pub fn serialize<S: Serializer>(condition: &Condition, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(condition)
-    }
-
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Condition, D::Error> {
-        parse_condition(&String::deserialize(deserializer)?).map_err(D::Error::custom)
-    }
-}
-
-/// A constraint of PDDL 3.
-pub(crate) mod formula {
-    use lamma_pddl::internal::{Formula, parse_constraint};
-
-    use super::{Deserialize, Deserializer, Error, Serializer};
-
-    pub fn serialize<S: Serializer>(formula: &Formula, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(formula)
-    }
-
-    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Formula, D::Error> {
-        parse_constraint(&String::deserialize(deserializer)?).map_err(D::Error::custom)
-    }
-}
-
 /// Actions, if there are any.
 pub(crate) mod acts {
     use lamma_planner::GroundAct;

@@ -5,16 +5,13 @@
 
 use std::collections::BTreeSet;
 
-#[doc(hidden)]
-pub use lamma_lm::internal::Extent;
-use lamma_lm::internal::{Assumption, Note};
+pub use lamma_lm::Extent;
+use lamma_lm::{Assumption, Clarification, LmError, Note};
 use lamma_pddl::ast::Condition;
+use lamma_pddl::{Constraint, Formula};
 use serde::{Deserialize, Serialize};
 
-use crate::mission::action_ban::Ban as ActionBan;
 use crate::mission::bans::Ban;
-use crate::mission::carrier;
-use crate::mission::constraints::MissionConstraint;
 use crate::mission::reading::Reading;
 use crate::mission::result::GoalResult;
 
@@ -26,7 +23,6 @@ pub struct Subgoal {
     /// In words.
     pub text: String,
     /// What holds when it is done.
-    #[serde(with = "crate::mission::text::condition")]
     pub goal: Condition,
     /// Sub-goals, by index, that are reached before this one.
     pub after: Vec<usize>,
@@ -47,7 +43,6 @@ pub struct GoalItem {
     /// In words.
     pub text: String,
     /// In PDDL, closed.
-    #[serde(with = "crate::mission::text::condition")]
     pub condition: Condition,
 }
 
@@ -57,7 +52,6 @@ pub struct GoalGroup {
     /// Each by itself.
     pub items: Vec<GoalItem>,
     /// All of them together, of the same objects.
-    #[serde(with = "crate::mission::text::condition")]
     pub joint: Condition,
 }
 
@@ -94,9 +88,7 @@ impl ScoreGoal {
 }
 
 /// An understood instruction.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(from = "StoredMission", into = "StoredMission")]
-#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct MissionSpec {
     /// Every `after` points backwards.
     pub subgoals: Vec<Subgoal>,
@@ -109,7 +101,6 @@ pub struct MissionSpec {
 }
 
 impl Reading {
-    #[doc(hidden)]
     pub fn new(text: &str, mission: Option<&MissionSpec>) -> Self {
         let subgoals = mission.into_iter().flat_map(|mission| &mission.subgoals);
         Reading { text: text.to_owned(), goal: subgoals.map(|subgoal| subgoal.goal.to_string()).collect() }
@@ -117,13 +108,18 @@ impl Reading {
 }
 
 impl MissionSpec {
-    /// The parts of the instruction that led to nothing.
-    pub fn ignored(&self) -> Vec<String> {
-        Self::ignored_among(&self.assumptions)
+    /// Its deadlines and invariants.
+    pub fn constraints(&self) -> Vec<Constraint> {
+        let hard = |ban: &Ban| match ban.constraint()?.formula() {
+            Formula::Is(constraint) => Some(constraint),
+            _ => None,
+        };
+        self.bans.iter().filter_map(hard).collect()
     }
 
-    pub(super) fn ignored_among(assumptions: &[Note]) -> Vec<String> {
-        let left_out = assumptions.iter().filter(|note| note.kind == Some(Assumption::LeftOut));
+    /// The parts of the instruction that led to nothing.
+    pub fn ignored(&self) -> Vec<String> {
+        let left_out = self.assumptions.iter().filter(|note| note.kind == Some(Assumption::LeftOut));
         left_out.map(|note| note.text.clone()).collect()
     }
 
@@ -190,30 +186,26 @@ impl MissionSpec {
     }
 }
 
-/// A mission in `mission.json` and in journals. Releases up to adcfa98 wrote the constraints among the bans.
-#[derive(Serialize, Deserialize)]
-struct StoredMission {
-    subgoals: Vec<Subgoal>,
-    goal: ScoreGoal,
-    assumptions: Vec<Note>,
-    bans: Vec<ActionBan>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    constraints: Vec<MissionConstraint>,
-    #[serde(default, skip_serializing_if = "Extent::is_empty")]
-    extent: Extent,
+/// How the attempt to understand ended.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Understood {
+    /// Act on this.
+    Yes(MissionSpec),
+    /// Ask first.
+    Ask(Clarification),
+    /// The model gave no usable answer within its limits, and no fall-back is to replace it.
+    NoAnswer(String),
+    /// Neither model nor fall-back could be asked.
+    Failed(String),
 }
 
-impl From<MissionSpec> for StoredMission {
-    fn from(MissionSpec { subgoals, goal, assumptions, bans, extent }: MissionSpec) -> Self {
-        let constraints = bans.iter().filter_map(Ban::constraint).cloned().collect();
-        let bans = bans.iter().filter_map(Ban::action).cloned().collect();
-        StoredMission { subgoals, goal, assumptions, bans, constraints, extent }
-    }
-}
-
-impl From<StoredMission> for MissionSpec {
-    fn from(StoredMission { subgoals, goal, assumptions, bans, constraints, extent }: StoredMission) -> Self {
-        let bans = bans.into_iter().map(carrier::decode).chain(constraints.into_iter().map(Ban::from));
-        MissionSpec { subgoals, goal, assumptions, bans: bans.collect(), extent }
+impl From<LmError> for Understood {
+    fn from(error: LmError) -> Self {
+        match error {
+            LmError::Unusable { .. } | LmError::Deadline(_) | LmError::Budget(_) => {
+                Self::NoAnswer(error.to_string())
+            }
+            _ => Self::Failed(error.to_string()),
+        }
     }
 }

@@ -150,19 +150,19 @@ impl Goal {
     }
 
     /// Whether static facts alone rule it out. Grounding has then made a part of it the empty disjunction.
-    pub fn is_statically_false(&self) -> bool {
+    pub(crate) fn is_statically_false(&self) -> bool {
         let conjuncts = self.lot.goal.conjuncts();
         conjuncts.into_iter().any(|part| matches!(part, Condition::Or(options) if options.is_empty()))
     }
 }
 
 impl Analysis<'_> {
-    pub fn into_map(self) -> Map {
+    pub(crate) fn into_map(self) -> Map {
         self.structure.map
     }
 
     /// The part of this analysis that later requests with the same robots and prohibitions can reuse.
-    pub fn survey(&self, request: &Request) -> Survey {
+    pub(crate) fn survey(&self, request: &Request) -> Survey {
         let robots = self.all_robots().map(|robot| (self.members[robot], self.name(robot).clone()));
         Survey::new(self.structure.clone(), robots.collect(), self.model, &request.bans)
     }
@@ -187,7 +187,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// As [`Analysis::new`], but takes the structure from the survey, if one is given, instead of recognising it again.
-    pub fn with_survey(
+    pub(crate) fn with_survey(
         request: &'a Request,
         model: &'a Model,
         state: &'a WorldState,
@@ -307,43 +307,43 @@ impl<'a> Analysis<'a> {
     }
 
     /// The reason for the first of these actions that fits no recognised pattern.
-    pub fn unfit_among<'n>(&self, mut actions: impl Iterator<Item = &'n Name>) -> Option<Unfit> {
+    pub(crate) fn unfit_among<'n>(&self, mut actions: impl Iterator<Item = &'n Name>) -> Option<Unfit> {
         let unfit = |action: &Name| self.map.roles.unfit.iter().find(|unfit| unfit.action() == action);
         actions.find_map(unfit).cloned().map(Unfit::Action)
     }
 
     /// Whether a step is left to whoever finds the routes, although a bid may need it to do its work.
-    pub fn is_turn(&self, act: &GroundAct) -> bool {
+    pub(crate) fn is_turn(&self, act: &GroundAct) -> bool {
         self.map.roles.postures.turns.contains(&act.action)
     }
 
     /// Whether a step of a bid is no part of its job, since it depends on the robot's other jobs.
-    pub fn is_on_the_way(&self, act: &GroundAct) -> bool {
+    pub(crate) fn is_on_the_way(&self, act: &GroundAct) -> bool {
         self.is_turn(act) || self.tooling.is_setup(&act.action)
     }
 
     /// Whether a lot asks for a robot's posture, which no job brings about.
-    pub fn asks_posture(&self, lot: &Lot) -> bool {
+    pub(crate) fn asks_posture(&self, lot: &Lot) -> bool {
         requirements(&lot.ground).iter().any(|literal| self.map.roles.postures.has(&literal.atom.predicate))
     }
 
     /// All robots, ascending.
-    pub fn all_robots(&self) -> impl Iterator<Item = RobotId> + use<> {
+    pub(crate) fn all_robots(&self) -> impl Iterator<Item = RobotId> + use<> {
         RobotId::all(self.members.len())
     }
 
     /// The robot that a member is, if it is available.
-    pub fn robot_of(&self, member: usize) -> Option<RobotId> {
+    pub(crate) fn robot_of(&self, member: usize) -> Option<RobotId> {
         self.robot(self.model.team.members.get(member).map(|member| &member.name)?)
     }
 
     /// The members that these robots are.
-    pub fn members_of(&self, robots: impl IntoIterator<Item = RobotId>) -> Arc<BTreeSet<usize>> {
+    pub(crate) fn members_of(&self, robots: impl IntoIterator<Item = RobotId>) -> Arc<BTreeSet<usize>> {
         Arc::new(robots.into_iter().map(|robot| self.members[robot]).collect())
     }
 
     /// The members among these robots that can move. The set for the whole team is made only once.
-    pub fn mobile_members(&self, robots: &Eligible) -> Arc<BTreeSet<usize>> {
+    pub(crate) fn mobile_members(&self, robots: &Eligible) -> Arc<BTreeSet<usize>> {
         let mobile = || self.members_of(robots.iter().copied().filter(|&robot| self.map.is_mobile(robot)));
         if robots.len() == self.members.len() { self.mobile.get_or_init(mobile).clone() } else { mobile() }
     }
@@ -362,33 +362,33 @@ impl<'a> Analysis<'a> {
     }
 
     /// Whether an object is neither a place nor a member of the team.
-    pub fn is_thing(&self, object: &Name) -> bool {
+    pub(crate) fn is_thing(&self, object: &Name) -> bool {
         !self.places.contains(object) && self.model.member(object).is_none()
     }
 
     /// The member that an object is, or belongs to.
-    pub fn owner(&self, object: &Name) -> Option<usize> {
+    pub(crate) fn owner(&self, object: &Name) -> Option<usize> {
         self.model.member(object).or_else(|| self.owners.get(object).copied())
     }
 
     /// Whether a fact or number is about this robot or what belongs to it.
-    pub fn is_own(&self, atom: &GroundAtom, robot: RobotId) -> bool {
+    pub(crate) fn is_own(&self, atom: &GroundAtom, robot: RobotId) -> bool {
         atom.args.iter().any(|arg| self.owner(arg) == Some(self.members[robot]))
     }
 
     /// Whether a fact or number is about no robot.
-    pub fn is_shared(&self, atom: &GroundAtom) -> bool {
+    pub(crate) fn is_shared(&self, atom: &GroundAtom) -> bool {
         atom.args.iter().all(|arg| self.owner(arg).is_none())
     }
 
     /// The robot that a fact locates, if it is one that moves.
-    pub fn traveller(&self, fact: &GroundAtom) -> Option<RobotId> {
+    pub(crate) fn traveller(&self, fact: &GroundAtom) -> Option<RobotId> {
         let robot = self.robot(fact.args.get(*self.map.roles.positions.get(&fact.predicate)?)?)?;
         self.map.is_mobile(robot).then_some(robot)
     }
 
     /// The place among these literals that a moving robot is at.
-    pub fn place_in<'l>(
+    pub(crate) fn place_in<'l>(
         &self,
         literals: impl IntoIterator<Item = &'l Literal>,
         robot: RobotId,
@@ -400,7 +400,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// Where a move takes this robot.
-    pub fn target_of(&self, act: &GroundAct, robot: RobotId) -> Option<Place> {
+    pub(crate) fn target_of(&self, act: &GroundAct, robot: RobotId) -> Option<Place> {
         self.place_in(self.action(act, robot)?.literal_effects().map(|(_, literal)| literal), robot)
     }
 
@@ -417,7 +417,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// What a robot brings about for good by arriving at a place, if anything reads it.
-    pub fn marks(&self, robot: RobotId, place: Place) -> Vec<Literal> {
+    pub(crate) fn marks(&self, robot: RobotId, place: Place) -> Vec<Literal> {
         let graph = self.map.graph(robot);
         let roles = &self.map.roles;
         let edge = graph.incoming[place].first().map(|&edge| &graph.edges[edge]);
@@ -433,7 +433,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// The robots whose final place a lot states.
-    pub fn ends<'l>(&'l self, lot: &'l Lot) -> impl Iterator<Item = (RobotId, Place)> + 'l {
+    pub(crate) fn ends<'l>(&'l self, lot: &'l Lot) -> impl Iterator<Item = (RobotId, Place)> + 'l {
         requirements(&lot.ground).into_iter().filter_map(|literal| {
             let robot = self.traveller(&literal.atom)?;
             Some((robot, self.place_in([literal], robot)?))
@@ -446,13 +446,13 @@ impl<'a> Analysis<'a> {
         self.goal_for(lot, self.robots_of(members))
     }
 
-    pub fn robots_of(&self, members: &[usize]) -> Eligible {
+    pub(crate) fn robots_of(&self, members: &[usize]) -> Eligible {
         let robots = BTreeSet::from_iter(members.iter().filter_map(|&member| self.robot_of(member)));
         robots.into_iter().collect()
     }
 
     /// As [`Analysis::goal`], for these robots.
-    pub fn goal_for(&self, lot: &Lot, eligible: Eligible) -> Option<Goal> {
+    pub(crate) fn goal_for(&self, lot: &Lot, eligible: Eligible) -> Option<Goal> {
         let is_end = |part: &&GroundCondition| {
             let GroundCondition::Literal(literal) = part else { return false };
             literal.holds && self.traveller(&literal.atom).is_some() || self.final_postures.contains(literal)
@@ -491,7 +491,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// For each robot a number, equal for those that can do the same work in the same way in this state.
-    pub fn groups(&self, state: &WorldState) -> Vec<usize> {
+    pub(crate) fn groups(&self, state: &WorldState) -> Vec<usize> {
         let roles = &self.map.roles;
         let statics = &self.model.statics;
         let facts = statics.facts.iter().chain(&state.facts).filter(|fact| self.traveller(fact).is_none());

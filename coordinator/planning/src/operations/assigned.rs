@@ -51,7 +51,7 @@ impl Catalogue<'_> {
     }
 
     /// The same for a job without a recipe, from a member's whole bid. `None` if the bid has no work.
-    pub fn details_of_bid(&self, member: usize, bid: &Draft, now: f64) -> Option<JobDetails> {
+    pub(crate) fn details_of_bid(&self, member: usize, bid: &Draft, now: f64) -> Option<JobDetails> {
         let (analysis, map) = (self.analysis, &self.analysis.map);
         let robot = analysis.robot_of(member)?;
         let first = bid.steps.iter().position(|step| map.roles.is_work(&step.action.act.action))?;
@@ -75,13 +75,13 @@ impl Catalogue<'_> {
     }
 
     /// The name of the place at which a member is.
-    pub fn place_of_member(&self, member: usize) -> Option<String> {
+    pub(crate) fn place_of_member(&self, member: usize) -> Option<String> {
         let map = &self.analysis.map;
         Some(place_name(map, map.starts[self.analysis.robot_of(member)?]?))
     }
 
     /// See [`TravelTimes`](crate::plan::own_methods::TravelTimes).
-    pub fn travel_times(&mut self, robot: &str, names: &[String]) -> Result<TimeMatrix, String> {
+    pub(crate) fn travel_times(&mut self, robot: &str, names: &[String]) -> Result<TimeMatrix, String> {
         let map = &self.analysis.map;
         let robot = self.analysis.robot(&Name::new(robot)).ok_or(robot)?;
         let mut by_name: BTreeMap<String, Vec<Place>> = BTreeMap::new();
@@ -109,7 +109,7 @@ impl Catalogue<'_> {
     }
 
     /// Leaves only the ways in which this robot leads the job; without a robot, none.
-    pub fn keep_to(&mut self, job: JobId, robot: Option<RobotId>) {
+    pub(crate) fn keep_to(&mut self, job: JobId, robot: Option<RobotId>) {
         let Catalogue { analysis, recipes, paths, .. } = self;
         let Some(robot) = robot else { return recipes[job].clear() };
         recipes[job].retain(|recipe| itinerary(analysis, paths, recipe, robot).is_some());

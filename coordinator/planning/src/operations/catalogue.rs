@@ -87,17 +87,17 @@ impl<'a> Catalogue<'a> {
         }
     }
 
-    pub fn has_recipe(&self, job: JobId) -> bool {
+    pub(crate) fn has_recipe(&self, job: JobId) -> bool {
         !self.recipes[job].is_empty() || self.included_in[job].is_some()
     }
 
     /// Whether a member that is not available holds one of a job's objects.
-    pub fn has_absent_carrier(&self, job: JobId, available: &[usize]) -> bool {
+    pub(crate) fn has_absent_carrier(&self, job: JobId, available: &[usize]) -> bool {
         self.index.holders(&self.goals[job]).any(|member| available.binary_search(&member).is_err())
     }
 
     /// Whether each job is one robot's from start to end, and independent of the others.
-    pub fn has_only_plain_jobs(&self) -> bool {
+    pub(crate) fn has_only_plain_jobs(&self) -> bool {
         let is_plain = |recipe: &Recipe| matches!(&recipe.subjobs[..], [only] if !only.is_divisible);
         !self.analysis.is_project
             && self.recipes.iter().flatten().all(is_plain)
@@ -105,7 +105,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The robots that share a fact with a job's objects.
-    pub fn robots_near(&self, job: JobId) -> BTreeSet<RobotId> {
+    pub(crate) fn robots_near(&self, job: JobId) -> BTreeSet<RobotId> {
         self.index.robots_near(&self.goals[job])
     }
 
@@ -132,7 +132,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// A job whose goal the steps of two other jobs reach on the way, of which `job` is one.
-    pub fn common_predecessor(&self, job: JobId) -> Option<JobId> {
+    pub(crate) fn common_predecessor(&self, job: JobId) -> Option<JobId> {
         let changes = &self.recipes[job].first()?.changes;
         let has = |other: JobId, literal: &Literal| {
             other != job && self.recipes[other].first().is_some_and(|recipe| recipe.changes.contains(literal))
@@ -160,7 +160,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// Whether the map has a way from a robot's start to a place.
-    pub fn can_go(&mut self, robot: RobotId, place: Place) -> bool {
+    pub(crate) fn can_go(&mut self, robot: RobotId, place: Place) -> bool {
         let map = &self.analysis.map;
         map.starts[robot].and_then(self.paths.to(map.graph_of[robot], place)).is_some()
     }
@@ -187,12 +187,12 @@ impl<'a> Catalogue<'a> {
     }
 
     /// Whether only a crew can do a job of a project. Nobody bids for it then.
-    pub fn needs_crew(&self, job: JobId) -> bool {
+    pub(crate) fn needs_crew(&self, job: JobId) -> bool {
         needs_crew(self.analysis.model, &self.crews, &self.goals[job])
     }
 
     /// Adds the recipes for a job that needs a crew. Says whether the `kept` chain is among them.
-    pub fn add_crews(&mut self, job: JobId, kept: Option<&Chain>) -> Result<bool, Unfit> {
+    pub(crate) fn add_crews(&mut self, job: JobId, kept: Option<&Chain>) -> Result<bool, Unfit> {
         if self.included_in[job].is_some() {
             return Ok(false);
         }
@@ -235,7 +235,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The job whose steps reach the goal of this one.
-    pub fn doer(&self, job: JobId) -> JobId {
+    pub(crate) fn doer(&self, job: JobId) -> JobId {
         let including = std::iter::successors(Some(job), |&other| self.included_in[other]);
         including.take(self.goals.len()).last().unwrap_or(job)
     }
@@ -253,7 +253,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The set-ups that the recipes so far may need.
-    pub fn changeovers(&self) -> Result<Changeovers, Unfit> {
+    pub(crate) fn changeovers(&self) -> Result<Changeovers, Unfit> {
         Changeovers::new(self.analysis, &self.recipes, &self.groups)
     }
 
@@ -274,7 +274,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// Whether the first recipes of these jobs reach all the lots, one after the other and also the other way round.
-    pub fn reach_in_any_order(&mut self, jobs: &[JobId], lots: &[&Lot]) -> bool {
+    pub(crate) fn reach_in_any_order(&mut self, jobs: &[JobId], lots: &[&Lot]) -> bool {
         // Loads that are carried count as delivered already.
         let forwards = Vec::from_iter(jobs.iter().copied().filter(|&job| self.carriers[job].is_none()));
         let backwards = Vec::from_iter(forwards.iter().rev().copied());
@@ -303,7 +303,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The work steps of the last plan, each with the job that shares most objects with it.
-    pub fn kept_chains(&self, kept: &[KeptStep]) -> BTreeMap<JobId, Chain> {
+    pub(crate) fn kept_chains(&self, kept: &[KeptStep]) -> BTreeMap<JobId, Chain> {
         let analysis = self.analysis;
         let mut jobs_of: BTreeMap<&Name, Vec<JobId>> = BTreeMap::new();
         for (job, goal) in JobId::each(self.goals) {
@@ -356,7 +356,7 @@ impl<'a> Catalogue<'a> {
 
     /// The teams that a job is planned for if no robot can do it alone: the moving robots of each group with each of the
     /// nearest stationary ones, and at last all together.
-    pub fn coalitions(&mut self, job: JobId) -> (Vec<Vec<RobotId>>, Vec<RobotId>) {
+    pub(crate) fn coalitions(&mut self, job: JobId) -> (Vec<Vec<RobotId>>, Vec<RobotId>) {
         let analysis = self.analysis;
         let goal = &self.goals[job];
         let map = &self.analysis.map;
@@ -431,7 +431,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The call in which a robot plans its way to a place.
-    pub fn journey(&mut self, robot: RobotId, place: Place) -> Confirmation {
+    pub(crate) fn journey(&mut self, robot: RobotId, place: Place) -> Confirmation {
         let analysis = self.analysis;
         let atom = lamma_structure::personal(&analysis.map.places[place], analysis.name(robot));
         let lot = Lot::new(analysis.model, 0, GroundCondition::Literal(Literal { atom, holds: true }));

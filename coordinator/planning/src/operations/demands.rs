@@ -55,7 +55,7 @@ pub(super) struct Demands {
 
 impl Demands {
     /// Being somewhere for a moment.
-    pub fn presence(place: Option<Place>, exit: Option<Place>) -> Self {
+    pub(crate) fn presence(place: Option<Place>, exit: Option<Place>) -> Self {
         Demands {
             place,
             exit,

@@ -77,7 +77,7 @@ impl<'a> Budget<'a> {
     }
 
     /// Whether a search that could go on must end.
-    pub fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         let is_time_up = || self.countdown.left().is_some_and(|left| left.is_zero());
         self.cancel.load(Ordering::Relaxed) || self.cut_short.set_if(is_time_up())
     }

@@ -166,7 +166,12 @@ impl Analysis<'_> {
 
     /// The jobs that do the work of a plan for a lot. Its travel is left to the dispatcher, since the other robots have
     /// driven on. `None` if that is not enough, or if the plan no longer works.
-    pub fn offers_of_plan(&self, acts: &[GroundAct], lot: &Lot, eligible: &[usize]) -> Option<Vec<Offer>> {
+    pub(crate) fn offers_of_plan(
+        &self,
+        acts: &[GroundAct],
+        lot: &Lot,
+        eligible: &[usize],
+    ) -> Option<Vec<Offer>> {
         let goal = self.goal(lot, eligible).filter(|_| !self.asks_posture(lot))?;
         let mut steps = Vec::new();
         for act in acts {

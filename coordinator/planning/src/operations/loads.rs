@@ -23,7 +23,7 @@ pub(super) struct Arrival {
 
 impl Analysis<'_> {
     /// Whether moves change the places of loads.
-    pub fn moves_take_loads(&self) -> bool {
+    pub(crate) fn moves_take_loads(&self) -> bool {
         !self.map.roles.load_positions.is_empty()
     }
 

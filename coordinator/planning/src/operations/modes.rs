@@ -137,7 +137,7 @@ struct Trial<'a> {
 
 impl<'a: 'b, 'b> Builder<'a, 'b> {
     /// The recipe of a chain that starts in the sandbox's state.
-    pub fn recipe(&mut self, chain: Chain, carrier: Option<RobotId>) -> Result<Recipe, Unfit> {
+    pub(crate) fn recipe(&mut self, chain: Chain, carrier: Option<RobotId>) -> Result<Recipe, Unfit> {
         let start = self.sandbox.log.len();
         let steps = chain.replay(self.analysis, self.sandbox, self.goal);
         let changes = self.changes_since(start);
@@ -152,7 +152,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
     }
 
     /// The facts that have changed since the sandbox's log had this length, as they are now.
-    pub fn changes_since(&self, start: usize) -> BTreeSet<Literal> {
+    pub(crate) fn changes_since(&self, start: usize) -> BTreeSet<Literal> {
         let now = |atom: &GroundAtom| Literal {
             atom: atom.clone(),
             holds: self.sandbox.state.facts.contains(atom),

@@ -75,7 +75,7 @@ impl Offer {
     }
 
     /// The same behind so many other offers of its mission.
-    pub fn behind(self, count: usize) -> Offer {
+    pub(crate) fn behind(self, count: usize) -> Offer {
         let after = self.after.iter().map(|position| count + position).collect();
         Offer { after, partner: self.partner.map(|(position, name)| (count + position, name)), ..self }
     }
@@ -175,7 +175,7 @@ pub(super) fn stage_at(analysis: &Analysis<'_>, errand: Errand, place: Option<Pl
 
 impl Analysis<'_> {
     /// The job for a lot that asks only for the place or charge of an eligible member. It needs no bid.
-    pub fn own_errand(&self, lot: &Lot, is_eligible: &dyn Fn(usize) -> bool) -> Option<Offer> {
+    pub(crate) fn own_errand(&self, lot: &Lot, is_eligible: &dyn Fn(usize) -> bool) -> Option<Offer> {
         let mut robots = Vec::from_iter(lot.objects.iter().filter_map(|object| self.robot(object)));
         let meaning = match &conjuncts(&lot.ground)[..] {
             [GroundCondition::Literal(only)] if self.model.derived.contains(&only.atom.predicate) => {
@@ -196,7 +196,11 @@ impl Analysis<'_> {
 
     /// The jobs for a lot that asks for both the charge and the place of a robot: a recharge if it needs one, and then the way
     /// there. It recharges even if no place is free.
-    pub fn recharge_and_stand(&self, lot: &Lot, is_eligible: &dyn Fn(usize) -> bool) -> Option<Vec<Offer>> {
+    pub(crate) fn recharge_and_stand(
+        &self,
+        lot: &Lot,
+        is_eligible: &dyn Fn(usize) -> bool,
+    ) -> Option<Vec<Offer>> {
         let parts =
             conjuncts(&lot.ground).into_iter().map(|it| Lot::new(self.model, lot.subgoal, it.clone()));
         let (charges, places): (Vec<Lot>, Vec<Lot>) = parts.partition(|part| self.goal(part, &[]).is_none());

@@ -9,7 +9,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lamma_bidding::internal::{Outline, Way, keep_guards_of};
+use lamma_bidding::{Outline, Way, keep_guards_of};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, TypedName};
 use lamma_planner::Literal;
@@ -134,12 +134,12 @@ impl<'a> Index<'a> {
     }
 
     /// The relevant facts and numbers about an object.
-    pub fn about(&self, object: &Name) -> &[&'a GroundAtom] {
+    pub(crate) fn about(&self, object: &Name) -> &[&'a GroundAtom] {
         self.about.get(object).map_or(&[], Vec::as_slice)
     }
 
     /// The types that an object is declared with; none for a constant.
-    pub fn types_of(&self, object: &Name) -> &'a [Name] {
+    pub(crate) fn types_of(&self, object: &Name) -> &'a [Name] {
         self.declared.get(object).map_or(&[], |declared| &declared.types)
     }
 
@@ -175,7 +175,7 @@ impl<'a> Index<'a> {
 
     /// The robots that share a fact with the goal's objects, or else the first that a chain of facts links to them, as a list of
     /// errands is linked to its robot.
-    pub fn robots_near(&self, goal: &Goal) -> BTreeSet<RobotId> {
+    pub(crate) fn robots_near(&self, goal: &Goal) -> BTreeSet<RobotId> {
         let mut seen = BTreeSet::from_iter(&goal.things);
         let mut things = Vec::from_iter(&goal.things);
         loop {
@@ -194,12 +194,12 @@ impl<'a> Index<'a> {
     }
 
     /// The robot that holds one of the goal's objects.
-    pub fn carrier(&self, goal: &Goal) -> Option<RobotId> {
+    pub(crate) fn carrier(&self, goal: &Goal) -> Option<RobotId> {
         self.holders(goal).find_map(|member| self.analysis.robot_of(member))
     }
 
     /// The members that hold one of the goal's objects, available or not.
-    pub fn holders(&self, goal: &Goal) -> impl Iterator<Item = usize> {
+    pub(crate) fn holders(&self, goal: &Goal) -> impl Iterator<Item = usize> {
         let analysis = self.analysis;
         let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
         let roles = &analysis.map.roles;
@@ -209,14 +209,14 @@ impl<'a> Index<'a> {
     }
 
     /// The places that facts put the goal's objects at.
-    pub fn places_of(&self, goal: &Goal) -> Vec<Place> {
+    pub(crate) fn places_of(&self, goal: &Goal) -> Vec<Place> {
         let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
         let objects = facts.flat_map(|fact| &fact.args).chain(&goal.lot.objects);
         objects.filter_map(|object| self.places.get(object)?.first().copied()).collect()
     }
 
     /// The problem of reaching a goal in the sandbox's state, for these robots at these places.
-    pub fn excerpt(
+    pub(crate) fn excerpt(
         &self,
         sandbox: &Sandbox<'_>,
         paths: &mut Paths<'_>,

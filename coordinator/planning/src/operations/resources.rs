@@ -58,17 +58,17 @@ impl<'a> Resources<'a> {
         resources
     }
 
-    pub fn ready(&self, resource: usize) -> Time {
+    pub(crate) fn ready(&self, resource: usize) -> Time {
         self.ready[&resource]
     }
 
     /// Those of all resources, in the order of their numbers.
-    pub fn ready_times(&self) -> impl Iterator<Item = Time> {
+    pub(crate) fn ready_times(&self) -> impl Iterator<Item = Time> {
         self.ready.values().copied()
     }
 
     /// In how many ways a mode can take its resources.
-    pub fn choices(&self, mode: &Mode) -> usize {
+    pub(crate) fn choices(&self, mode: &Mode) -> usize {
         let taken = mode.operations.iter().flat_map(|operation| &operation.demands.takes);
         taken.filter_map(|resource| self.numbers.get(resource)).map(Range::len).max().unwrap_or(1)
     }

@@ -41,7 +41,7 @@ fn is_same_work(analysis: &Analysis<'_>, one: &GroundAct, other: &GroundAct) -> 
 
 impl<'a> Catalogue<'a> {
     /// The jobs by their forms, without those that are tied to some robots or ask for more than facts.
-    pub fn by_form(&self, jobs: &[JobId]) -> Vec<Vec<JobId>> {
+    pub(crate) fn by_form(&self, jobs: &[JobId]) -> Vec<Vec<JobId>> {
         let mut classes: BTreeMap<Form<'a>, Vec<JobId>> = BTreeMap::new();
         for (form, job) in jobs.iter().filter_map(|&job| Some((self.form(job)?, job))) {
             classes.entry(form).or_default().push(job);
@@ -75,7 +75,7 @@ impl<'a> Catalogue<'a> {
 
     /// Copies the first sample's recipes to the other jobs of its form, if copying also gives exactly what the robots
     /// have bid for the other samples. A job whose copies fail gets none, and is left to the robots.
-    pub fn reuse(&mut self, samples: &[JobId], others: &[JobId]) {
+    pub(crate) fn reuse(&mut self, samples: &[JobId], others: &[JobId]) {
         let Some((&first, rest)) = samples.split_first() else { return };
         if !rest.iter().all(|&sample| self.predicts(first, sample)) {
             return;

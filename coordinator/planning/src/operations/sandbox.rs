@@ -127,7 +127,7 @@ impl<'a> Sandbox<'a> {
     }
 
     /// Moves the loads that a robot carries to a place.
-    pub fn bring_loads(&mut self, robot: RobotId, place: Place) {
+    pub(crate) fn bring_loads(&mut self, robot: RobotId, place: Place) {
         let analysis = self.analysis;
         let arrivals = analysis.arrivals(robot, place, |fact, carried| {
             !self.state.facts.contains(fact) && analysis.model.interpreter.holds(&self.state, carried)
@@ -155,13 +155,13 @@ impl<'a> Sandbox<'a> {
     }
 
     /// Makes a change again.
-    pub fn redo(&mut self, delta: &Delta) {
+    pub(crate) fn redo(&mut self, delta: &Delta) {
         self.set(delta, delta.after);
         self.log.push(delta.clone());
     }
 
     /// Undoes all but the first `length` changes.
-    pub fn roll_back(&mut self, length: usize) {
+    pub(crate) fn roll_back(&mut self, length: usize) {
         for delta in self.log.split_off(length).iter().rev() {
             self.set(delta, delta.before);
         }
@@ -177,7 +177,7 @@ impl<'a> Sandbox<'a> {
     }
 
     /// Does a step, if need be with other values for the parameters that are not `fixed`.
-    pub fn apply_like(
+    pub(crate) fn apply_like(
         &mut self,
         act: &GroundAct,
         robot: RobotId,

@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, Term};
-use lamma_pddl::internal::substitute;
+use lamma_pddl::{Name, substitute};
 use lamma_planner::{GroundAct, GroundCondition};
 use lamma_schedule::Matching;
 use lamma_structure::actions::needs_no_robot;
@@ -116,7 +115,7 @@ type Candidates = Vec<Vec<Arc<[RobotId]>>>;
 impl<'a: 'b, 'b> Builder<'a, 'b> {
     /// The recipes in which a crew reaches the goal, and first that of the `kept` step if it still works. There are none if
     /// the team lacks the robots. It fails if the step would need other steps before it.
-    pub fn crew_recipes(
+    pub(crate) fn crew_recipes(
         &mut self,
         crews: &[CrewAction<'_>],
         kept: Option<&Chain>,

@@ -16,7 +16,7 @@ pub(crate) struct Tooling<'a> {
 }
 
 impl Tooling<'_> {
-    pub fn is_setup(&self, action: &Name) -> bool {
+    pub(crate) fn is_setup(&self, action: &Name) -> bool {
         self.actions.iter().any(|setup| setup.name == *action)
     }
 
@@ -25,7 +25,7 @@ impl Tooling<'_> {
     }
 
     /// What a step needs of one robot's state, as anonymous literals.
-    pub fn needs(&self, action: &GroundAction, robot: &Name) -> Vec<Literal> {
+    pub(crate) fn needs(&self, action: &GroundAction, robot: &Name) -> Vec<Literal> {
         let mut needs = Vec::new();
         for Literal { atom, holds } in requirements(&action.precondition) {
             if self.predicates.get(&atom.predicate).is_some_and(|&at| atom.args.get(at) == Some(robot)) {
@@ -36,7 +36,7 @@ impl Tooling<'_> {
     }
 
     /// A condition for robots that are set up as it requires.
-    pub fn assumed_in(&self, condition: &GroundCondition) -> GroundCondition {
+    pub(crate) fn assumed_in(&self, condition: &GroundCondition) -> GroundCondition {
         match condition {
             GroundCondition::And(parts) => {
                 GroundCondition::And(parts.iter().map(|it| self.assumed_in(it)).collect())

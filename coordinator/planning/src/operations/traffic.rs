@@ -74,7 +74,7 @@ impl<'a> Traffic<'a> {
 
     /// Lets the router choose who does which trip, to beat a `known` makespan. Gives each robot's new stops, and the
     /// routes through them.
-    pub fn reassign(
+    pub(crate) fn reassign(
         &self,
         stops: &[Vec<Stop>],
         trips: &[traffic::Trip],

@@ -95,7 +95,7 @@ impl Unfit {
     }
 
     /// Whether it holds for any jobs in this world.
-    pub fn is_of_the_world(&self) -> bool {
+    pub(crate) fn is_of_the_world(&self) -> bool {
         matches!(self, Unfit::World(_) | Unfit::TravelTable)
     }
 }

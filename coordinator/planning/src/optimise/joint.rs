@@ -3,7 +3,7 @@
 //!
 //! A [`Space`] is the task, grounded for the robots among which a better plan is sought.
 
-use lamma_bidding::internal::price;
+use lamma_bidding::price;
 use lamma_bidding::schema::minimise_time;
 use lamma_planner::{Countdown, Limits, Outcome, SearchOptions};
 

@@ -4,9 +4,8 @@
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use lamma_planner::internal::Improving;
 use lamma_planner::timed::Constraints;
-use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits};
+use lamma_planner::{Countdown, GroundAct, GroundLimits, Improving, Limits};
 
 use super::temporal::{self, MEMORY};
 use super::time_limit::{self, part_of};

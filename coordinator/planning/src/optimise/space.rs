@@ -61,7 +61,7 @@ pub struct Space<'a> {
 impl<'a> Space<'a> {
     /// Chooses the robots for improving a plan, and grounds the task for them. `None` if it is too large to be worth
     /// it.
-    pub fn around(
+    pub(crate) fn around(
         task: &'a DecomposedTask<'a>,
         plan: &Plan,
         hints: &Hints<'_>,
@@ -115,12 +115,12 @@ impl<'a> Space<'a> {
         }
     }
 
-    pub fn has_everybody(&self) -> bool {
+    pub(crate) fn has_everybody(&self) -> bool {
         self.members.len() == self.task.request.available.len()
     }
 
     /// Whether a search that could go on must end.
-    pub fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         let is_time_up = self.countdown.left().is_some_and(|left| left.is_zero());
         self.task.cancel.load(Ordering::Relaxed) || self.task.request.cut_short.set_if(is_time_up)
     }
@@ -131,13 +131,13 @@ impl<'a> Space<'a> {
     }
 
     /// Whether a satisfiability solver can look for a shorter schedule, and that is what is wanted.
-    pub fn is_propositional(&self) -> bool {
+    pub(crate) fn is_propositional(&self) -> bool {
         self.counts_steps() && !self.joint.task.has_numbers() && self.task.model.objective.is_makespan()
     }
 
     /// Whether a part of a schedule can be planned anew on its own. Conditional effects make the parts too large, and an
     /// order or named robots tie them together.
-    pub fn has_separable_parts(&self) -> bool {
+    pub(crate) fn has_separable_parts(&self) -> bool {
         let mut effects = self.team.domain.actions.iter().flat_map(|action| effects(&action.effect));
         self.is_propositional()
             && self.team.travel.is_none()
@@ -152,14 +152,14 @@ impl<'a> Space<'a> {
     }
 
     /// What the solver may spend on this plan.
-    pub fn limits(&self, plan: &Plan) -> MakespanLimits {
+    pub(crate) fn limits(&self, plan: &Plan) -> MakespanLimits {
         let worth = || self.limits.worth(self.joint.task.operators.len(), plan.makespan() as u32);
         let limits = if self.is_thorough { worth() } else { self.limits.clone() };
         MakespanLimits { time: self.countdown.left(), ..limits }
     }
 
     /// The plan of these acts without needless errands, as a rival of `instead_of`. `None` if they are no valid plan.
-    pub fn candidate(&self, acts: &[GroundAct], instead_of: &Plan) -> Option<Plan> {
+    pub(crate) fn candidate(&self, acts: &[GroundAct], instead_of: &Plan) -> Option<Plan> {
         let draft = without_needless_errands(self.task, Draft::of(self.task.model, acts)?);
         Plan::new(self.task, draft, instead_of.origin.max(Origin::Improved)).ok()
     }

@@ -6,10 +6,9 @@
 use std::sync::Arc;
 
 use lamma_pddl::Timing;
-use lamma_planner::internal::Improving;
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, TemporalOutcome, TemporalPlanner};
-use lamma_planner::{Countdown, GroundAct, Limits};
+use lamma_planner::{Countdown, GroundAct, Improving, Limits};
 use lamma_structure::{ALLOW_OVERLAPS, Occupancy};
 
 use super::time_limit::{self, part_of};

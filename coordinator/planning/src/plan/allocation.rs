@@ -51,7 +51,6 @@ pub struct PackageSpec {
     /// Whose.
     pub member: usize,
     /// Its goal.
-    #[serde(with = "crate::mission::text::condition")]
     pub goal: Condition,
     /// The sub-tasks it serves, by index.
     pub subgoals: Vec<usize>,
@@ -92,7 +91,6 @@ impl Allocation {
     }
 
     /// The same for all sub-tasks that are served, in one pass.
-    #[doc(hidden)]
     pub fn members_by_subgoal(&self) -> BTreeMap<usize, BTreeSet<usize>> {
         let mut members: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
         for package in &self.packages {

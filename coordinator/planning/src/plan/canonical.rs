@@ -7,9 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lamma_pddl::ast::Condition;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Awaited, Step};
-use lamma_protocol::message::Gate;
+use lamma_protocol::message::{Gate, Step};
+use lamma_protocol::{AgentId, Awaited};
 
 use super::request::{Planned, Request};
 use crate::mission::bans::Ban;

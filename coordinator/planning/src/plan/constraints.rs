@@ -3,13 +3,12 @@
 use std::sync::Arc;
 
 use lamma_pddl::ast::{Condition, Domain, Init, Problem};
-use lamma_pddl::internal::{
-    Clock, Compiled, Constraint, Formula, Hints, Phase, Task, TaskConstraints, Tracked, all, compile,
+use lamma_pddl::{
+    Clock, Compiled, Constraint, Formula, Hints, Name, Phase, Task, TaskConstraints, Timing, Tracked, all,
+    compile,
 };
-use lamma_pddl::{Name, Timing};
-use lamma_planner::internal::{Judgement, PROBLEM, PlanSteps, Snapshot, Validator};
 use lamma_planner::interpreter::InterpretError;
-use lamma_planner::{GroundAct, TimedStep};
+use lamma_planner::{GroundAct, Judgement, PROBLEM, PlanSteps, Snapshot, TimedStep, Validator};
 
 use super::request::{ActiveConstraints, Hinted, Request};
 use super::team_plan::{TeamPlan, ground_act};
@@ -23,12 +22,12 @@ const MOST_NAMED: usize = 5;
 
 impl Request {
     /// The request in the user's own actions, state and goals.
-    pub fn written(&self) -> &Request {
+    pub(crate) fn written(&self) -> &Request {
         self.hinted.as_ref().map_or(self, |hinted| &hinted.written)
     }
 
     /// The same request with the mission's invariants among its monitors. One that does not hold yet binds once it does.
-    pub fn with_invariants_monitored(mut self) -> Result<Request, InterpretError> {
+    pub(crate) fn with_invariants_monitored(mut self) -> Result<Request, InterpretError> {
         let always = |condition: &Condition| Formula::Is(Constraint::Always(condition.clone()));
         let invariants = Vec::from_iter(self.bans.iter().filter_map(Ban::invariant).map(always));
         if !invariants.is_empty() {
@@ -57,12 +56,12 @@ impl Request {
     }
 
     /// The request with its constraints compiled in. What they ask for at the end is part of its last lasting sub-goal.
-    pub fn with_hints(&self, hints: Hints) -> Result<Request, InterpretError> {
+    pub(crate) fn with_hints(&self, hints: Hints) -> Result<Request, InterpretError> {
         Ok(self.compiled(&self.tracked(hints)?, hints))
     }
 
     /// The same with each `always-within` as a `sometime-after`. `None` unless one counts steps.
-    pub fn with_hints_but_step_counts(&self, hints: Hints) -> Result<Option<Request>, InterpretError> {
+    pub(crate) fn with_hints_but_step_counts(&self, hints: Hints) -> Result<Option<Request>, InterpretError> {
         // Only hard constraints are judged afterwards.
         let may_relax = self.timing.is_empty() && self.constraints.preferred.is_empty();
         let mut tracked = if may_relax { self.tracked(hints)? } else { Vec::new() };

@@ -11,7 +11,7 @@ pub struct CutShort(Arc<AtomicBool>);
 
 impl CutShort {
     /// Sets it if the time is up, and returns `is_time_up`. The caller then ends its search.
-    pub fn set_if(&self, is_time_up: bool) -> bool {
+    pub(crate) fn set_if(&self, is_time_up: bool) -> bool {
         self.0.fetch_or(is_time_up, Ordering::Relaxed);
         is_time_up
     }

@@ -84,13 +84,17 @@ impl Draft {
     }
 
     /// The acts as a continuation of this plan, if they are valid there.
-    pub fn trial<'a>(&self, model: &Model, acts: impl IntoIterator<Item = &'a GroundAct>) -> Option<Draft> {
+    pub(crate) fn trial<'a>(
+        &self,
+        model: &Model,
+        acts: impl IntoIterator<Item = &'a GroundAct>,
+    ) -> Option<Draft> {
         Draft::at(&self.state).extended(model, self, acts)
     }
 
     /// This continuation of `base`, with more acts. An act that another robot has made needless is left out: robots
     /// that bid at the same time may both plan to open one door.
-    pub fn extended<'a>(
+    pub(crate) fn extended<'a>(
         mut self,
         model: &Model,
         base: &Draft,
@@ -133,7 +137,7 @@ impl Draft {
     }
 
     /// Makes a continuation part of the plan.
-    pub fn append(&mut self, trial: Draft) {
+    pub(crate) fn append(&mut self, trial: Draft) {
         self.steps.extend(trial.steps);
         self.durations.extend(trial.durations);
         self.footprints.extend(trial.footprints);
@@ -159,12 +163,12 @@ impl Draft {
     }
 
     /// The sum of all durations.
-    pub fn work(&self) -> f64 {
+    pub(crate) fn work(&self) -> f64 {
         self.durations.iter().sum()
     }
 
     /// The best of some continuations: by the objective, then the one that ends first, then the one with least work.
-    pub fn best(model: &Model, trials: impl IntoIterator<Item = Draft>) -> Option<Draft> {
+    pub(crate) fn best(model: &Model, trials: impl IntoIterator<Item = Draft>) -> Option<Draft> {
         let rank = |trial: &Draft| [trial.cost + model.objective.time * trial.end, trial.end, trial.work()];
         trials.into_iter().min_by(|a, b| rank(a).partial_cmp(&rank(b)).unwrap_or(std::cmp::Ordering::Equal))
     }

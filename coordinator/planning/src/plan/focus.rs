@@ -95,7 +95,7 @@ impl Focus {
     }
 
     /// The objects that seem not to matter to these robots for a goal about `objects`.
-    pub fn unrelated(
+    pub(crate) fn unrelated(
         &self,
         model: &Model,
         state: &WorldState,
@@ -116,7 +116,7 @@ impl Focus {
     }
 
     /// The robots that seem not to matter to these for a goal about `objects`.
-    pub fn bystanders<'m>(
+    pub(crate) fn bystanders<'m>(
         &self,
         model: &'m Model,
         objects: &BTreeSet<Name>,

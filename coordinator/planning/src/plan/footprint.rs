@@ -28,7 +28,7 @@ impl Footprint {
     }
 
     /// Does the step even if its precondition fails. A step of a timed plan may rely on another that runs meanwhile.
-    pub fn force(model: &Model, state: &mut WorldState, step: &TeamStep) -> Footprint {
+    pub(crate) fn force(model: &Model, state: &mut WorldState, step: &TeamStep) -> Footprint {
         let accesses = accesses(model, state, step);
         let change = model.interpreter.apply(state, &step.action).or_else(|_| {
             let mut forced = GroundAction::clone(&step.action);
@@ -49,12 +49,12 @@ impl Footprint {
         }
     }
 
-    pub fn changes_nothing(&self) -> bool {
+    pub(crate) fn changes_nothing(&self) -> bool {
         self.facts.is_empty() && self.values.is_empty()
     }
 
     /// Repeats the step's changes to the atoms that are wanted.
-    pub fn redo(&self, model: &Model, state: &mut WorldState, is_wanted: impl Fn(AtomId) -> bool) {
+    pub(crate) fn redo(&self, model: &Model, state: &mut WorldState, is_wanted: impl Fn(AtomId) -> bool) {
         for &(id, holds) in self.facts.iter().filter(|(id, _)| is_wanted(*id)) {
             let fact = model.numbering.atom(id);
             if holds {

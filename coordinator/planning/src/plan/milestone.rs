@@ -96,7 +96,7 @@ impl Interleaved {
     }
 
     /// The precedence constraints among the plan's own steps that follow from those among all.
-    pub fn without_milestones(&self, before: Vec<BTreeSet<usize>>) -> Vec<BTreeSet<usize>> {
+    pub(crate) fn without_milestones(&self, before: Vec<BTreeSet<usize>>) -> Vec<BTreeSet<usize>> {
         if self.own.iter().all(Option::is_some) {
             return before;
         }

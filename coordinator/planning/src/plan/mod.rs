@@ -141,7 +141,7 @@ impl Plan {
     }
 
     /// The plan of steps that have their times already, and may have to overlap.
-    pub fn with_times(
+    pub(crate) fn with_times(
         task: &DecomposedTask<'_>,
         schedule: TeamPlan,
         end: WorldState,
@@ -160,7 +160,7 @@ impl Plan {
         self.schedule.makespan
     }
 
-    pub fn score(&self, model: &Model) -> Score {
+    pub(crate) fn score(&self, model: &Model) -> Score {
         Score {
             objective: self.objective(model),
             makespan: self.makespan(),
@@ -170,7 +170,7 @@ impl Plan {
 
     /// Whether it is better by the objective, and then by the makespan. The thousandths between dependent steps of a
     /// timed plan make no difference.
-    pub fn beats(&self, other: &Plan, model: &Model) -> bool {
+    pub(crate) fn beats(&self, other: &Plan, model: &Model) -> bool {
         const NOISE: f64 = 0.01;
         let (own, other) = (self.score(model), other.score(model));
         let margin = if model.timing.is_empty() { 0.0 } else { NOISE * other.makespan };

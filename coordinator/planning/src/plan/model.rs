@@ -136,7 +136,7 @@ impl Model {
             .metric
             .as_ref()
             .map_or(Ok(Objective::default()), |metric| Objective::of(metric, fixed, effects));
-        let slow = request.delays.iter().filter(|(_, delay)| delay.pace > 1.0 && !request.is_frozen);
+        let slow = request.delays.iter().filter(|(_, delay)| delay.pace > 1.0);
         let has_metric = objective.as_ref().is_ok_and(|objective| !objective.is_makespan());
         Ok(Model {
             pending: OnceLock::new(),
@@ -168,20 +168,20 @@ impl Model {
         })
     }
 
-    pub fn pace(&self, member: usize) -> f64 {
+    pub(crate) fn pace(&self, member: usize) -> f64 {
         self.paces.get(&member).copied().unwrap_or(1.0)
     }
 
     /// Whether a plan is judged by its own makespan alone, as lower bounds and exact searches assume.
-    pub fn minimises_makespan(&self) -> bool {
+    pub(crate) fn minimises_makespan(&self) -> bool {
         self.objective.is_makespan() && !self.minimises_service && self.paces.is_empty()
     }
 
-    pub fn member(&self, name: &Name) -> Option<usize> {
+    pub(crate) fn member(&self, name: &Name) -> Option<usize> {
         self.members.get(name).copied()
     }
 
-    pub fn is_move(&self, act: &GroundAct) -> bool {
+    pub(crate) fn is_move(&self, act: &GroundAct) -> bool {
         self.roles.moves().contains(&act.action)
     }
 
@@ -190,7 +190,10 @@ impl Model {
     }
 
     /// The members among these objects.
-    pub fn members_in<'a>(&self, names: impl IntoIterator<Item = &'a Name>) -> impl Iterator<Item = usize> {
+    pub(crate) fn members_in<'a>(
+        &self,
+        names: impl IntoIterator<Item = &'a Name>,
+    ) -> impl Iterator<Item = usize> {
         names.into_iter().filter_map(|name| self.member(name))
     }
 
@@ -204,7 +207,7 @@ impl Model {
     }
 
     /// The actions that a member can do.
-    pub fn skills(&self, member: usize) -> impl Iterator<Item = &Action> {
+    pub(crate) fn skills(&self, member: usize) -> impl Iterator<Item = &Action> {
         self.team.domain.actions.iter().filter(move |action| self.team.members[member].can(&action.name))
     }
 
@@ -220,7 +223,7 @@ impl Model {
     }
 
     /// What prohibitions add to the actions of a member, in a problem that may lack some objects.
-    pub fn required_in(&self, member: usize, problem: &Problem) -> Vec<(Name, Condition)> {
+    pub(crate) fn required_in(&self, member: usize, problem: &Problem) -> Vec<(Name, Condition)> {
         let declared = LazyCell::new(|| self.declared_in(problem));
         let own = self.required.iter().filter(|(action, _)| self.team.members[member].can(action));
         let left = own.map(|(action, condition)| (action.clone(), among(condition, &declared)));
@@ -228,7 +231,7 @@ impl Model {
     }
 
     /// [`Team::joint`] for a problem that may lack some objects.
-    pub fn joint_in(&self, members: &[usize], problem: &Problem) -> (Domain, Vec<GroundAtom>) {
+    pub(crate) fn joint_in(&self, members: &[usize], problem: &Problem) -> (Domain, Vec<GroundAtom>) {
         let (mut domain, skills) = self.team.joint(members);
         if !self.required.is_empty() {
             let declared = self.declared_in(problem);
@@ -244,14 +247,14 @@ impl Model {
     }
 
     /// Whether every step takes one unit of time.
-    pub fn has_unit_steps(&self) -> bool {
+    pub(crate) fn has_unit_steps(&self) -> bool {
         let domain = &self.team.domain;
         self.timing.is_empty()
             && self.team.travel.is_none()
             && domain.actions.iter().all(|a| a.duration.is_none())
     }
 
-    pub fn statics(&self) -> Statics<'_> {
+    pub(crate) fn statics(&self) -> Statics<'_> {
         Statics { state: &self.statics, changing: &self.changing }
     }
 

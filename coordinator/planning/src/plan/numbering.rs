@@ -24,7 +24,7 @@ impl Numbering {
         AtomId(atoms.get_index_of(atom).unwrap_or_else(|| atoms.insert_full(atom.clone()).0))
     }
 
-    pub fn atom(&self, id: AtomId) -> GroundAtom {
+    pub(crate) fn atom(&self, id: AtomId) -> GroundAtom {
         self.atoms()[id.0].clone()
     }
 

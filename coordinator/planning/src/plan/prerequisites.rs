@@ -5,11 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::internal::guard_of;
+use lamma_bidding::guard_of;
 use lamma_bidding::schema::{conjuncts, effects};
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Term};
-use lamma_pddl::internal::substitute;
+use lamma_pddl::{Name, substitute};
 use lamma_planner::{GroundCondition, Literal, WorldState};
 use lamma_roles::Role;
 use lamma_structure::requirements;
@@ -62,14 +61,14 @@ impl<'a> Prerequisites<'a> {
     }
 
     /// Whether one robot can achieve a literal and leave the next step to another.
-    pub fn can_be_handed_over(&self, Literal { atom, holds }: &Literal) -> bool {
+    pub(crate) fn can_be_handed_over(&self, Literal { atom, holds }: &Literal) -> bool {
         !self.is_achieved(&atom.predicate, !holds)
             && self.is_achieved(&atom.predicate, *holds)
             && atom.args.iter().all(|arg| !self.loads.contains(arg) && self.model.member(arg).is_none())
     }
 
     /// Whether a prerequisite of a lot can be a job of its own. So can the delivery of a load that the lot is not about.
-    pub fn can_be_a_job(&self, literal: &Literal, lot: &Lot) -> bool {
+    pub(crate) fn can_be_a_job(&self, literal: &Literal, lot: &Lot) -> bool {
         let subject = self.model.roles.subject(&literal.atom.predicate, &Role::Lying);
         let load = subject.filter(|_| literal.holds).and_then(|at| literal.atom.args.get(at));
         self.can_be_handed_over(literal)
@@ -199,7 +198,7 @@ pub(crate) fn is_possible(model: &Model, action: &Action, values: &[Option<Name>
     let mut bound = Bound::new();
     for (param, value) in action.params.iter().zip(values) {
         let Some(object) = value else { continue };
-        let has = |kind: &Name| model.interpreter.objects_of(kind).any(|other| other == object);
+        let has = |kind: &Name| model.interpreter.is_of_type(object, kind);
         if !param.types.is_empty() && !param.types.iter().any(has) {
             return false;
         }

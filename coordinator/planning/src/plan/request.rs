@@ -5,11 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, Effect, GroundAtom, Metric};
-use lamma_pddl::internal::{Compiled, Formula, TaskConstraints};
 use lamma_pddl::multi_agent::Part;
-use lamma_pddl::{Name, Timing};
-use lamma_planner::internal::Monitors;
-use lamma_planner::{GroundAct, MakespanLimits, WorldState};
+use lamma_pddl::{Compiled, Formula, Name, TaskConstraints, Timing};
+use lamma_planner::{GroundAct, MakespanLimits, Monitors, WorldState};
 use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
 use lamma_structure::energy::EnergyPolicy;
@@ -80,8 +78,6 @@ pub struct Request {
     pub may_resume: bool,
     /// Set while the allocators and improvers try to beat a quick repair: their share of a first plan's effort.
     pub replanning: Option<f64>,
-    /// The run belongs to a frozen suite, whose results depend on the repairs with which it was released.
-    pub is_frozen: bool,
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
@@ -148,7 +144,6 @@ impl Request {
             running: Vec::new(),
             may_resume: false,
             replanning: None,
-            is_frozen: false,
             scope: Scope::Everything,
             is_online: false,
             energy: None,
@@ -171,7 +166,7 @@ impl Request {
     }
 
     /// Whether the user's allocator or planner is at work, whose results no search may replace.
-    pub fn has_own_method(&self) -> bool {
+    pub(crate) fn has_own_method(&self) -> bool {
         self.allocator.is_some() || self.has_own_planner
     }
 
@@ -201,12 +196,12 @@ impl Request {
     }
 
     /// The extra time that the user allows for finding a better plan.
-    pub fn extra_time(&self) -> Option<Duration> {
+    pub(crate) fn extra_time(&self) -> Option<Duration> {
         self.improvement.as_ref()?.time
     }
 
     /// Whether only the final state matters, and not when or by whom it is reached.
-    pub fn is_unconstrained(&self) -> bool {
+    pub(crate) fn is_unconstrained(&self) -> bool {
         let free = |s: &Subgoal| {
             (s.lasting || s.goal == Condition::TRUE) && s.after.is_empty() && s.meant_for.is_empty()
         };
@@ -275,7 +270,6 @@ pub struct Overdue {
 /// How much work goes into a plan. It is counted, not timed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Effort {
     /// A tenth of the normal work for scheduling and routing.
     Quick,

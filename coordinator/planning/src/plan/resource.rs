@@ -28,7 +28,7 @@ pub(crate) enum Mode {
 impl Mode {
     pub const ALL: [Mode; 5] = [Mode::Read, Mode::Add, Mode::Delete, Mode::Shift, Mode::Exclusive];
 
-    pub fn conflicts(self, other: Mode) -> bool {
+    pub(crate) fn conflicts(self, other: Mode) -> bool {
         self != other || self == Mode::Exclusive
     }
 }

@@ -1,9 +1,8 @@
 //! A plan's steps at the times that follow if some take longer than planned.
 
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Moment, ScheduledStep, ScheduledSteps, StepId, retime};
 use lamma_protocol::timing::{Slot, Time};
+use lamma_protocol::{AgentId, Moment, ScheduledStep, ScheduledSteps, StepId, retime};
 
 use super::team_plan::{TeamPlan, TimedStep};
 

@@ -1,7 +1,7 @@
 //! The auction's last pass over the team's plan: a step is replaced by an equally good one that changes fewer facts,
 //! such as towing by driving where nobody needs the trailer moved.
 
-use lamma_bidding::internal::{Alternatives, Replacement};
+use lamma_bidding::{Alternatives, Replacement};
 use lamma_planner::GroundAction;
 
 use super::Plan;

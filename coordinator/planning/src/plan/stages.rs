@@ -82,7 +82,7 @@ impl PlanningStage {
     }
 
     /// Which processes have made a plan of this origin in this stage.
-    pub fn planners(self, origin: Origin) -> &'static str {
+    pub(crate) fn planners(self, origin: Origin) -> &'static str {
         match (self, origin) {
             (Self::Scheduler, _) => {
                 "robots proposed the steps for each job in their bids; the coordinator assigned the jobs and \

@@ -49,17 +49,17 @@ impl<'a> DecomposedTask<'a> {
     }
 
     /// The lots that the plan is to reach.
-    pub fn wanted(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn wanted(&self) -> impl Iterator<Item = usize> {
         (0..self.lots.len()).filter(|lot| !self.left_out.contains_key(lot))
     }
 
     /// Those of them that shall hold at its end.
-    pub fn lasting(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn lasting(&self) -> impl Iterator<Item = usize> {
         self.wanted().filter(|&lot| self.request.subgoals[self.lots[lot].subgoal].lasting)
     }
 
     /// All of these as one.
-    pub fn final_goal(&self) -> Lot {
+    pub(crate) fn final_goal(&self) -> Lot {
         Lot::all(self.lasting().map(|lot| &self.lots[lot]))
     }
 
@@ -73,14 +73,14 @@ impl<'a> DecomposedTask<'a> {
     }
 
     /// A member that a lot names and that cannot act.
-    pub fn absent_in(&self, lot: &Lot) -> Option<usize> {
+    pub(crate) fn absent_in(&self, lot: &Lot) -> Option<usize> {
         self.model
             .members_in(&lot.objects)
             .find(|member| self.request.available.binary_search(member).is_err())
     }
 
     /// Whether all available members may work on a sub-goal.
-    pub fn is_open_to_all(&self, subgoal: usize) -> bool {
+    pub(crate) fn is_open_to_all(&self, subgoal: usize) -> bool {
         let mut excluded = self.request.excluded.range((subgoal, 0)..(subgoal + 1, 0));
         !self.is_advised(subgoal) && !self.named.contains_key(&subgoal) && excluded.next().is_none()
     }
@@ -90,12 +90,12 @@ impl<'a> DecomposedTask<'a> {
     }
 
     /// Who may work on a sub-goal.
-    pub fn eligible(&self, subgoal: usize) -> Vec<usize> {
+    pub(crate) fn eligible(&self, subgoal: usize) -> Vec<usize> {
         self.request.available.iter().copied().filter(|&member| self.may_work_on(subgoal, member)).collect()
     }
 
     /// Whether an available member may work on a sub-goal.
-    pub fn may_work_on(&self, subgoal: usize, member: usize) -> bool {
+    pub(crate) fn may_work_on(&self, subgoal: usize, member: usize) -> bool {
         let advice = &self.request.subgoals[subgoal].advice;
         match self.named.get(&subgoal) {
             _ if self.request.excluded.contains(&(subgoal, member)) => false,
@@ -105,18 +105,18 @@ impl<'a> DecomposedTask<'a> {
     }
 
     /// Who may prepare for the robots that a sub-goal is kept to.
-    pub fn helpers(&self, subgoal: usize) -> Vec<usize> {
+    pub(crate) fn helpers(&self, subgoal: usize) -> Vec<usize> {
         let available = self.request.available.iter().copied();
         available.filter(|&member| !self.request.excluded.contains(&(subgoal, member))).collect()
     }
 
     /// Where these steps, which lead to `end`, reach the wanted lots; `None` if they miss one.
-    pub fn trace(&self, steps: &[TeamStep], end: &WorldState) -> Option<Trace> {
+    pub(crate) fn trace(&self, steps: &[TeamStep], end: &WorldState) -> Option<Trace> {
         self.traced(end, || Trace::new(self.model, &self.request.subgoals, &self.lots, steps))
     }
 
     /// The same for a draft that begins at the model's start.
-    pub fn trace_of(&self, draft: &Draft) -> Option<Trace> {
+    pub(crate) fn trace_of(&self, draft: &Draft) -> Option<Trace> {
         self.traced(&draft.state, || draft.trace(self.model, &self.request.subgoals, &self.lots))
     }
 

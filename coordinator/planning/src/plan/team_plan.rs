@@ -8,9 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_planner::partial_order::PartialOrder;
-use lamma_protocol::internal::{Awaited, Step, Waits};
-use lamma_protocol::message::{Act, Gate};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::message::{Act, Gate, Step};
+use lamma_protocol::{AgentId, Awaited, StepIndex, Waits};
 use serde::{Deserialize, Serialize};
 
 use crate::team::Team;
@@ -32,7 +31,6 @@ pub struct TeamPlan {
 pub struct Jobs(BTreeMap<(usize, StepIndex), usize>);
 
 impl TeamPlan {
-    #[doc(hidden)]
     pub fn jobs(&self) -> Jobs {
         let ends = self.ends.iter().enumerate().filter(|(_, end)| !end.idle);
         Jobs(ends.map(|(job, end)| ((end.member, end.done), job)).collect())

@@ -18,7 +18,7 @@ impl TimeLimit {
         self.0?.left()
     }
 
-    pub fn for_grounding(self, cancel: &AtomicBool) -> GroundLimits<'_> {
+    pub(crate) fn for_grounding(self, cancel: &AtomicBool) -> GroundLimits<'_> {
         Limits { time: self.left(), ..Limits::default() }.for_grounding(cancel)
     }
 }

@@ -26,7 +26,7 @@ use crate::mission::result::Origin;
 const OUT_OF_ORDER: &str = "the parts of the mission are not completed in the required order";
 
 impl DecomposedTask<'_> {
-    pub fn on_timelines(&self) -> lamma_timeline::Task {
+    pub(crate) fn on_timelines(&self) -> lamma_timeline::Task {
         let (request, model) = (self.request, self.model);
         let robot = |&member: &usize| Robot {
             name: model.name(member).clone(),
@@ -72,7 +72,7 @@ impl DecomposedTask<'_> {
     }
 
     /// The first has all that is only required at the end. Each sub-goal with an order or named robots is one more.
-    pub fn goals(&self) -> Vec<Goal> {
+    pub(crate) fn goals(&self) -> Vec<Goal> {
         let subgoals = &self.request.subgoals;
         let optional = self.optional_goals();
         let mut parts = vec![Vec::new(); subgoals.len()];
@@ -110,12 +110,12 @@ impl DecomposedTask<'_> {
     }
 
     /// Whether the plan has to do more than reach a final state.
-    pub fn has_demands(&self) -> bool {
+    pub(crate) fn has_demands(&self) -> bool {
         self.goals().iter().skip(1).any(|goal| goal.penalty.is_none())
     }
 
     /// Each with its penalty in the unit of the model's objective. Without a metric to weigh them by, all are required.
-    pub fn optional_goals(&self) -> Vec<(Condition, f64)> {
+    pub(crate) fn optional_goals(&self) -> Vec<(Condition, f64)> {
         /// What a unit of time costs where the metric counts only violations: it breaks ties.
         const LEAST_TIME_PRICE: f64 = 1e-6;
         let Some(metric) = self.request.metric.as_ref().filter(|_| self.model.unused_metric.is_none()) else {
@@ -131,7 +131,7 @@ impl DecomposedTask<'_> {
     }
 
     /// What the optional goals cost that do not hold in this state.
-    pub fn penalties(&self, end: &WorldState) -> f64 {
+    pub(crate) fn penalties(&self, end: &WorldState) -> f64 {
         self.optional_goals()
             .iter()
             .filter(|(goal, _)| !self.holds(goal, end))
@@ -145,7 +145,12 @@ impl DecomposedTask<'_> {
     }
 
     /// Checks steps with the interpreter. Lots that they miss for the sake of the objective are left out from now on.
-    pub fn plan_of(&mut self, steps: &[PlannedStep], goals: &[Goal], origin: Origin) -> Result<Plan, String> {
+    pub(crate) fn plan_of(
+        &mut self,
+        steps: &[PlannedStep],
+        goals: &[Goal],
+        origin: Origin,
+    ) -> Result<Plan, String> {
         let required = goals.iter().filter(|goal| goal.is_lasting && goal.penalty.is_none());
         let required = &Condition::And(required.map(|goal| goal.condition.clone()).collect());
         let (request, model) = (self.request, self.model);
@@ -236,7 +241,7 @@ impl DecomposedTask<'_> {
 }
 
 impl Plan {
-    pub fn planned_steps(&self) -> Vec<PlannedStep> {
+    pub(crate) fn planned_steps(&self) -> Vec<PlannedStep> {
         let step = |step: &super::team_plan::TimedStep| PlannedStep {
             action: Name::new(&step.act.action),
             args: step.act.args.iter().map(Name::new).collect(),
@@ -249,7 +254,7 @@ impl Plan {
 
 impl Draft {
     /// One after the other.
-    pub fn planned_steps(&self) -> Vec<PlannedStep> {
+    pub(crate) fn planned_steps(&self) -> Vec<PlannedStep> {
         let mut start = 0.0;
         let mut steps = Vec::new();
         for (act, duration) in self.acts().zip(&self.durations) {

@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::internal::Hidden;
+use lamma_pddl::{Hidden, Name};
 use lamma_planner::{Interpreter, WorldState};
 
 /// The hidden state of a world, as the team knows it now.
@@ -28,7 +27,7 @@ impl Uncertainty {
     }
 
     /// The candidates of the wanted groups, each with its probability.
-    pub fn candidates(
+    pub(crate) fn candidates(
         &self,
         state: &WorldState,
         is_wanted: impl Fn(&GroundAtom) -> bool,
@@ -69,8 +68,7 @@ mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
     use lamma_pddl::ast::TypedName;
-    use lamma_pddl::internal::{Assumption, HiddenPredicate, Prior};
-    use lamma_pddl::{Source, parse_condition, parse_domain};
+    use lamma_pddl::{Assumption, HiddenPredicate, Prior, Source, parse_condition, parse_domain};
 
     use super::*;
 

@@ -96,7 +96,7 @@ impl JointTask {
 
     /// A shorter schedule than the plan's, which takes `makespan` steps, and a bound of at least `floor` (a proved
     /// one). `None` if the goal is out of reach.
-    pub fn improve(
+    pub(crate) fn improve(
         &self,
         plan: &Plan,
         makespan: u32,
@@ -133,7 +133,7 @@ impl JointTask {
     }
 
     /// [`JointTask::floor`], or [`travel_floor`] if that says more.
-    pub fn floor_of(&self, team: &Team, facts: &BTreeSet<GroundAtom>) -> Option<u32> {
+    pub(crate) fn floor_of(&self, team: &Team, facts: &BTreeSet<GroundAtom>) -> Option<u32> {
         let travelled = team.travel.as_ref().and_then(|travel| travel_floor(&self.task, travel, team, facts));
         Some(self.floor()?.max(travelled.unwrap_or(0)))
     }
@@ -152,7 +152,7 @@ impl JointTask {
     }
 
     /// [`JointTask::shortest`], without the operators that are `left_out` (one flag for each, or none at all).
-    pub fn shortest_without(
+    pub(crate) fn shortest_without(
         &self,
         left_out: &[bool],
         milestones: &[Milestone],

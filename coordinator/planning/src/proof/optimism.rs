@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Effect};
-use lamma_pddl::internal::normalised;
+use lamma_pddl::{Name, normalised};
 use lamma_structure::actions::{atoms, effects};
 
 use crate::plan::request::Request;

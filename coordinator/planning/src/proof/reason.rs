@@ -8,9 +8,8 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, Problem};
 use lamma_pddl::{Name, Timing, parse_condition, parse_ground_atom};
-use lamma_planner::internal::{Explainer, explain_failure};
 use lamma_planner::interpreter::Interpreter;
-use lamma_planner::{Limits, Outcome, Plan, Unsolvable};
+use lamma_planner::{Explainer, Limits, Outcome, Plan, Unsolvable, explain_failure};
 
 use crate::plan::request::Request;
 use crate::plan::team_plan::world_state;
@@ -102,7 +101,7 @@ pub(crate) struct Failed<'a> {
 
 impl Failed<'_> {
     /// The planner's own reason, with the cause of each part that is out of reach, or else with the likely cause.
-    pub fn with_causes(&self, why: &Unsolvable) -> String {
+    pub(crate) fn with_causes(&self, why: &Unsolvable) -> String {
         let mut causes = match why {
             Unsolvable::Unreachable(parts) => self.causes(parts),
             Unsolvable::Exhausted | Unsolvable::OnAPart => Vec::new(),
@@ -114,7 +113,7 @@ impl Failed<'_> {
     }
 
     /// A part of the goal that never holds, with its cause, or else a resource that runs out.
-    pub fn likely_cause(&self) -> Option<String> {
+    pub(crate) fn likely_cause(&self) -> Option<String> {
         let (domain, problem) = self.joint_task();
         explain_failure(&domain, &problem, self.timing).map(|cause| without_skill_facts(&cause))
     }
@@ -122,7 +121,7 @@ impl Failed<'_> {
     /// Why some need of a crew is never met. A need is that so many of its facts hold, each of which puts a robot at the task.
     ///
     /// Where robots join a task by a count, the other causes would only say that this count runs out.
-    pub fn missing_crew(&self, needs: &[(usize, Vec<GroundAtom>)]) -> Option<String> {
+    pub(crate) fn missing_crew(&self, needs: &[(usize, Vec<GroundAtom>)]) -> Option<String> {
         let (domain, problem) = self.joint_task();
         let mut explainer = Explainer::new(&domain, &problem, self.timing);
         needs.iter().find_map(|(count, facts)| {
@@ -140,7 +139,7 @@ impl Failed<'_> {
     }
 
     /// The causes that are found for these unreachable parts of the goal.
-    pub fn causes(&self, parts: &[String]) -> Vec<String> {
+    pub(crate) fn causes(&self, parts: &[String]) -> Vec<String> {
         let (domain, problem) = self.joint_task();
         let mut explainer = Explainer::new(&domain, &problem, self.timing);
         let cause = |part: &String| {

@@ -6,8 +6,8 @@
 
 use std::sync::atomic::AtomicBool;
 
+use lamma_pddl::Hints;
 use lamma_pddl::ast::Condition;
-use lamma_pddl::internal::Hints;
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
 use super::absence::Absence;
@@ -52,7 +52,7 @@ pub(crate) enum Proof {
 
 impl Proof {
     /// Whether it refutes the final goal of a request. This spares the further searches for a reason.
-    pub fn refutes(self, request: &Request, cancel: &AtomicBool) -> bool {
+    pub(crate) fn refutes(self, request: &Request, cancel: &AtomicBool) -> bool {
         let holds = |prover: &Prover<'_>| {
             let mut lots = prover.task.lasting().map(|lot| &prover.task.lots[lot]);
             match self {
@@ -120,7 +120,7 @@ impl Prover<'_> {
     }
 
     /// Why the lot is unreachable, if the relaxation shows that it is.
-    pub fn refute_quickly(&self, lot: &Lot) -> Option<String> {
+    pub(crate) fn refute_quickly(&self, lot: &Lot) -> Option<String> {
         let change = match self.is_unreachable(lot) {
             true => None,
             false => Some(reversal::impossible_change(self.task, self.focus, lot)?),
@@ -137,12 +137,12 @@ impl Prover<'_> {
     }
 
     /// Why the lot is unreachable, if search shows that it is.
-    pub fn refute(&self, lot: &Lot) -> Option<String> {
+    pub(crate) fn refute(&self, lot: &Lot) -> Option<String> {
         self.refute_goal(&lot.goal, &self.task.text(lot))
     }
 
     /// Why the whole sub-goal is unreachable of which the lot is one part. That reason names all that is missing.
-    pub fn refute_subgoal(&self, lot: &Lot) -> Option<String> {
+    pub(crate) fn refute_subgoal(&self, lot: &Lot) -> Option<String> {
         let subgoal = &self.task.request.subgoals[lot.subgoal];
         let parts = self.task.lots.iter().filter(|other| other.subgoal == lot.subgoal).count();
         (parts > 1 && !self.task.request.ma_pddl).then(|| {
@@ -159,7 +159,7 @@ impl Prover<'_> {
     }
 
     /// Why these lots cannot hold together, if search shows it. A smallest set is named.
-    pub fn refute_together(&self, mut lots: Vec<usize>) -> Option<String> {
+    pub(crate) fn refute_together(&self, mut lots: Vec<usize>) -> Option<String> {
         let goal = |lots: &[usize]| Lot::all(lots.iter().map(|&lot| &self.task.lots[lot])).goal;
         self.search(&goal(&lots))?;
         for lot in lots.clone().into_iter().take(MOST_LOTS) {

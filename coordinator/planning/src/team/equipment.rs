@@ -5,7 +5,7 @@
 
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::is_channel;
 use lamma_protocol::message::Act;
 use lamma_structure::actions::needs_no_robot;
 
@@ -44,30 +44,25 @@ impl Channels {
 
 impl Team {
     /// The members that are channels of the equipment. Without any, robots do the actions that name none.
-    #[doc(hidden)]
     pub fn channels(&self) -> impl Iterator<Item = usize> {
         (0..self.members.len()).filter(|&member| self.is_channel(member))
     }
 
-    #[doc(hidden)]
     pub fn is_channel(&self, member: usize) -> bool {
         self.members.get(member).is_some_and(|member| is_channel(member.name.as_str()))
     }
 
     /// The number of members without the channels.
-    #[doc(hidden)]
     pub fn robot_count(&self) -> usize {
         self.members.len() - self.channels().count()
     }
 
     /// The actions that the equipment carries out.
-    #[doc(hidden)]
     pub fn equipment_actions(&self) -> impl Iterator<Item = &Name> {
         let unowned = self.domain.actions.iter().filter(|action| needs_no_robot(action));
         unowned.filter(|_| self.channels().next().is_some()).map(|action| &action.name)
     }
 
-    #[doc(hidden)]
     pub fn is_equipment_action(&self, action: &Name) -> bool {
         // This is asked for each step. Channels follow the robots, so the search for one begins at the end.
         self.domain.actions.iter().any(|own| own.name == *action && needs_no_robot(own))
@@ -75,20 +70,17 @@ impl Team {
     }
 
     /// The arguments that take part in a step: all but the robot for which the equipment does it.
-    #[doc(hidden)]
     pub fn participants<'a>(&self, act: &'a GroundAct) -> &'a [Name] {
         &act.args[usize::from(self.is_equipment_action(&act.action)).min(act.args.len())..]
     }
 
     /// A step for people: without the robot for which the equipment does it.
-    #[doc(hidden)]
     pub fn describe(&self, act: &Act) -> String {
         let skipped = usize::from(self.is_equipment_action(&Name::new(&act.action)));
         Act::new(&act.action, act.args.iter().skip(skipped)).to_string()
     }
 
     /// The step with each robot that could be its first argument: the equipment does the same for every robot.
-    #[doc(hidden)]
     pub fn equivalents(&self, act: &Act) -> Vec<Act> {
         let action = Name::new(&act.action);
         if !self.is_equipment_action(&action) {

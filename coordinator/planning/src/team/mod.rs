@@ -12,9 +12,7 @@ use std::sync::Arc;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Domain, Effect, GroundAtom, Init, Signature, Term, TypedName};
 use lamma_planner::interpreter::{InterpretError, Interpreter};
-use lamma_planner::partial_order::TeamStep;
 use lamma_planner::travel::Travel;
-use lamma_planner::{GroundAct, Plan};
 
 /// A robot of the team.
 #[derive(Clone, Debug)]
@@ -86,19 +84,8 @@ impl Team {
         self.members.iter().position(|m| m.name == *name)
     }
 
-    /// A plan of the team as steps, each with who does it: its first argument.
-    pub fn steps(&self, interpreter: &Interpreter, plan: &Plan) -> Result<Vec<TeamStep>, String> {
-        let step = |act: &GroundAct| {
-            let agent = act.args.first().and_then(|name| self.member(name));
-            let agent = agent.ok_or_else(|| format!("the first argument of {act} is not a team member"))?;
-            let action = interpreter.instantiate(act).map_err(|e| e.to_string())?;
-            Ok(TeamStep { agent, action: Arc::new(action) })
-        };
-        plan.acts.iter().map(step).collect()
-    }
-
     /// Whether the atom speaks of a member other than `me` (or of any, for `None`).
-    pub fn mentions_other(&self, atom: &GroundAtom, me: Option<&Name>) -> bool {
+    pub(crate) fn mentions_other(&self, atom: &GroundAtom, me: Option<&Name>) -> bool {
         atom.args.iter().any(|arg| Some(arg) != me && self.member(arg).is_some())
     }
 
@@ -129,7 +116,7 @@ impl Team {
     }
 
     /// The same team where no action makes facts of these predicates false.
-    pub fn keeping(&self, kept: &[Name]) -> Team {
+    pub(crate) fn keeping(&self, kept: &[Name]) -> Team {
         let mut domain = (*self.domain).clone();
         if !kept.is_empty() {
             domain.actions.iter_mut().for_each(|action| keep(&mut action.effect, kept));
@@ -138,7 +125,7 @@ impl Team {
     }
 
     /// The skill facts that no available member has: what a stronger team would bring.
-    pub fn missing_skills(&self, available: &[usize]) -> Vec<(Name, Vec<GroundAtom>)> {
+    pub(crate) fn missing_skills(&self, available: &[usize]) -> Vec<(Name, Vec<GroundAtom>)> {
         let has = |action: &Name| available.iter().any(|&m| self.members[m].can(action));
         self.domain
             .actions

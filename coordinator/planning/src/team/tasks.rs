@@ -42,7 +42,6 @@ impl Team {
     }
 
     /// The same with the costs of actions, for a team that minimises them.
-    #[doc(hidden)]
     pub fn of_priced_task(task: &TeamTask, names: &[Name]) -> Team {
         Team::with_domain(task, names, task.domain.clone())
     }

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::service::ServiceView;
-use lamma_pddl::internal::all;
+use lamma_pddl::all;
 use lamma_planner::Literal;
 use lamma_planning::mission::parts::condition_of;
 use lamma_planning::mission::understand::MissionSpec;
@@ -67,7 +67,7 @@ impl SetDowns {
         self.due(core, missions).next().is_some()
     }
 
-    pub fn hand_out(&mut self, core: &ServiceView, missions: &mut Missions, plan: &mut RollingPlan) {
+    pub(crate) fn hand_out(&mut self, core: &ServiceView, missions: &mut Missions, plan: &mut RollingPlan) {
         for Load { carrier, object, fact } in Vec::from_iter(self.due(core, missions).cloned()) {
             let setback = Setback::after(self.setbacks.get(&carrier), String::new(), core.now());
             self.setbacks.insert(carrier, setback);

@@ -2,7 +2,7 @@
 //! begins only while no mission is active, and is about one literal; its plan restores the others on the way.
 
 use lamma_machine::machine::service::ServiceView;
-use lamma_pddl::internal::all;
+use lamma_pddl::all;
 use lamma_planner::Literal;
 use lamma_planning::conduct::restore::holds;
 use lamma_planning::mission::parts::condition_of;

@@ -50,7 +50,7 @@ pub(crate) struct Conversation {
 }
 
 impl Conversation {
-    pub fn begin(&mut self, key: Key, id: &str, client: Option<String>) {
+    pub(crate) fn begin(&mut self, key: Key, id: &str, client: Option<String>) {
         self.exchanges.insert(key, Exchange { id: id.to_owned(), client, ..Exchange::default() });
         self.changed.insert(key);
         self.prune();
@@ -87,13 +87,13 @@ impl Conversation {
         }
     }
 
-    pub fn forget(&mut self, key: Key) {
+    pub(crate) fn forget(&mut self, key: Key) {
         if self.exchanges.remove(&key).is_some() {
             self.changed.insert(key);
         }
     }
 
-    pub fn get(&self, key: Key) -> Option<&Exchange> {
+    pub(crate) fn get(&self, key: Key) -> Option<&Exchange> {
         self.exchanges.get(&key)
     }
 
@@ -109,7 +109,7 @@ impl Conversation {
     }
 
     /// Changes an exchange, or sets one aside for a mission that has none.
-    pub fn edit(&mut self, key: Key, id: &str, change: impl FnOnce(&mut Exchange)) {
+    pub(crate) fn edit(&mut self, key: Key, id: &str, change: impl FnOnce(&mut Exchange)) {
         let fresh = || Exchange { id: id.to_owned(), is_aside: true, ..Exchange::default() };
         let exchange = self.exchanges.entry(key).or_insert_with(fresh);
         change(exchange);
@@ -119,12 +119,12 @@ impl Conversation {
         }
     }
 
-    pub fn has_changes(&self) -> bool {
+    pub(crate) fn has_changes(&self) -> bool {
         !self.changed.is_empty()
     }
 
     /// What has changed since the last call, or with `whole` everything.
-    pub fn take_changes(&mut self, whole: bool) -> Changes {
+    pub(crate) fn take_changes(&mut self, whole: bool) -> Changes {
         let mut keys = std::mem::take(&mut self.changed);
         if whole {
             keys = self.exchanges.keys().copied().collect();

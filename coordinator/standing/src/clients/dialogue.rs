@@ -6,24 +6,24 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::internal::{FollowUp, MOST_ANSWERS, Response, Times, with_answer};
+use lamma_lm::{FollowUp, MOST_ANSWERS, Response, Times, with_answer};
 use lamma_machine::language::confirmation::Confirmation;
 use lamma_machine::language::question::objection;
 use lamma_machine::language::rule::RuleMeaning;
-use lamma_machine::language::turn::{Directive, Previous, TurnMeaning, TurnReading, Verdict};
+use lamma_machine::language::turn::{Directive, Previous, TurnReading, Verdict};
 use lamma_machine::machine::service::ServiceView;
-use lamma_machine::machine::work::{Work, WorkKind};
+use lamma_machine::machine::work::Work;
 use lamma_pddl::{Name, parse_condition, parse_ground_atom};
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::MissionSpec;
-use lamma_protocol::internal::{OperatorInput, Output};
+use lamma_protocol::Output;
+use lamma_protocol::message::OperatorInput;
 
 use super::conversation::{Conversation, Exchange, MOST_QUESTIONS};
 use super::finished_work::with_finished_work;
 use crate::api::{Answer, MissionStatus, Objective, Rejection, State, Submission};
 use crate::commands::Commands;
 use crate::context::Context;
-use crate::internal::Rules;
 use crate::jobs::{RECONSIDERING, StandingJob};
 use crate::lifecycle::endings::{cancel, wind_up, withdraw};
 use crate::lifecycle::extent::{extended, in_force};
@@ -83,14 +83,14 @@ impl Dialogue {
         let id = submission.id.clone();
         let is_new = missions.find(&id).is_none();
         let answer = submit(&cx.core, &cx.vocabulary, missions, submission)?;
-        if let Some(key) = missions.key_of(&id).filter(|_| is_new && cx.settings.has_dialogue) {
+        if let Some(key) = missions.key_of(&id).filter(|_| is_new) {
             self.conversation.begin(key, &id, Some(client));
         }
         Ok(answer)
     }
 
     /// The job that reads a mission's instruction, or allocates it again; `None` while it waits for its rule.
-    pub fn reading_job(
+    pub(crate) fn reading_job(
         &self,
         cx: &Context,
         missions: &Missions,
@@ -107,12 +107,6 @@ impl Dialogue {
                 mission.history.failed_allocations.last().cloned(),
             );
         }
-        if !cx.settings.has_dialogue {
-            return Some(StandingJob::Read(
-                mission.status.submission.clone(),
-                cx.core.expected_state()?.facts,
-            ));
-        }
         if self.awaits_rule(mission.key) {
             return None;
         }
@@ -120,7 +114,7 @@ impl Dialogue {
     }
 
     /// Whether a mission has been read, and its rule is not in force yet.
-    pub fn awaits_rule(&self, key: Key) -> bool {
+    pub(crate) fn awaits_rule(&self, key: Key) -> bool {
         self.conversation.get(key).is_some_and(|exchange| exchange.pending.is_some())
     }
 
@@ -144,7 +138,7 @@ impl Dialogue {
             previous: self.previous(core, vocabulary, missions, mission.key),
             objection,
         };
-        Some(StandingJob::Core(Work(WorkKind::ReadTurn(Box::new(reading)))))
+        Some(StandingJob::Core(Work::ReadTurn(Box::new(reading))))
     }
 
     fn previous(
@@ -173,12 +167,12 @@ impl Dialogue {
     }
 
     /// A mission's instruction has been read.
-    pub fn turn_read(
+    pub(crate) fn turn_read(
         &mut self,
         cx: &Context,
         missions: &mut Missions,
         key: Key,
-        TurnMeaning(verdict): TurnMeaning,
+        verdict: Verdict,
     ) -> Commands {
         let Some(mission) = missions.get(key) else { return Commands::default() };
         let own = &mission.status.submission;
@@ -189,14 +183,14 @@ impl Dialogue {
         match with_finished_work(&cx.core, mission, verdict) {
             Verdict::Act(directive) => {
                 if let Some(question) = directive.question(confirmation) {
-                    self.ask(&cx.settings, missions, key, question, vec![*directive]);
+                    self.ask(missions, key, question, vec![*directive]);
                 } else if own.every_ms.is_some() && mission.status.answers.is_empty() {
                     read_each_turn(missions, key, directive.read_back);
                 } else {
                     return self.adopt(cx, missions, key, *directive);
                 }
             }
-            Verdict::Ask(question, offered) => self.ask(&cx.settings, missions, key, question, offered),
+            Verdict::Ask(question, offered) => self.ask(missions, key, question, offered),
             Verdict::Fail(outcome, why) => {
                 missions.end(key, State::Failed, outcome, Some(why));
             }
@@ -204,24 +198,15 @@ impl Dialogue {
         Commands::default()
     }
 
-    fn offer(&mut self, settings: &Rules, missions: &mut Missions, key: Key, offered: Vec<Directive>) {
+    fn offer(&mut self, missions: &mut Missions, key: Key, offered: Vec<Directive>) {
         let Some(id) = missions.get(key).map(|mission| mission.id().to_owned()) else { return };
         missions
             .edit(key, |mission| mission.status.readings = offered.iter().map(Directive::reading).collect());
-        if settings.has_dialogue {
-            self.conversation.edit(key, &id, |exchange| exchange.offered = offered);
-        }
+        self.conversation.edit(key, &id, |exchange| exchange.offered = offered);
     }
 
-    fn ask(
-        &mut self,
-        settings: &Rules,
-        missions: &mut Missions,
-        key: Key,
-        question: String,
-        offered: Vec<Directive>,
-    ) {
-        self.offer(settings, missions, key, offered);
+    fn ask(&mut self, missions: &mut Missions, key: Key, question: String, offered: Vec<Directive>) {
+        self.offer(missions, key, offered);
         missions.edit(key, |mission| mission.status.read_back = None);
         missions.end(key, State::NeedsClarification, OutcomeKind::NeedsClarification, Some(question));
     }
@@ -246,7 +231,6 @@ impl Dialogue {
         };
         if let Err(rejection) = check_times(&submission) {
             self.ask(
-                &cx.settings,
                 missions,
                 key,
                 format!("I cannot meet these timing requirements: {rejection}"),
@@ -430,10 +414,10 @@ impl Dialogue {
     }
 
     /// Called after each input, before its news are passed on.
-    pub fn follow(&mut self, cx: &Context, missions: &mut Missions, outbox: &mut Outbox) {
+    pub(crate) fn follow(&mut self, cx: &Context, missions: &mut Missions, outbox: &mut Outbox) {
         self.note_beginnings(missions);
         if cx.settings.reconsiders {
-            self.watch_impossible_missions(&cx.settings, missions);
+            self.watch_impossible_missions(missions);
             self.reconsider_next(&cx.core, &cx.vocabulary, missions, outbox);
         }
     }
@@ -450,7 +434,7 @@ impl Dialogue {
     }
 
     /// The next rule that an instruction sets, for the arbiter.
-    pub fn next_rule(&mut self, missions: &Missions) -> Option<OperatorInput> {
+    pub(crate) fn next_rule(&mut self, missions: &Missions) -> Option<OperatorInput> {
         if self.imposing.is_some() {
             return None;
         }
@@ -467,7 +451,7 @@ impl Dialogue {
     }
 
     /// The arbiter has accepted or refused the rule from `next_rule`: its mission goes on, or fails.
-    pub fn rule_imposed(
+    pub(crate) fn rule_imposed(
         &mut self,
         cx: &Context,
         missions: &mut Missions,
@@ -490,7 +474,7 @@ impl Dialogue {
     }
 
     /// Queues newly blocked missions for reconsidering, and withdraws the readings of missions that go on again.
-    fn watch_impossible_missions(&mut self, settings: &Rules, missions: &mut Missions) {
+    fn watch_impossible_missions(&mut self, missions: &mut Missions) {
         let changed =
             Vec::from_iter(missions.news().iter().filter_map(|it| missions.key_of(&it.submission.id)));
         for key in changed {
@@ -500,7 +484,7 @@ impl Dialogue {
             };
             let is_read = matches!(mission.status.submission.objective, Objective::Instruction(_));
             if !is_blocked(mission) && !mission.status.readings.is_empty() {
-                self.offer(settings, missions, key, Vec::new());
+                self.offer(missions, key, Vec::new());
             } else if is_blocked(mission) && is_read && self.reconsidered.insert(key) {
                 self.impossible.insert(key);
             }
@@ -529,12 +513,7 @@ impl Dialogue {
     }
 
     /// The model has answered about an impossible mission. Whatever it says is only offered.
-    pub fn reconsidered(
-        &mut self,
-        settings: &Rules,
-        missions: &mut Missions,
-        TurnMeaning(verdict): TurnMeaning,
-    ) {
+    pub(crate) fn reconsidered(&mut self, missions: &mut Missions, verdict: Verdict) {
         let Some(key) = self.reconsidering.take() else { return };
         let Some(mission) = missions.get(key).filter(|mission| is_blocked(mission)) else { return };
         let mut others = match verdict {
@@ -545,6 +524,6 @@ impl Dialogue {
         let is_new =
             |other: &MissionSpec| !mission.understanding.as_ref().is_some_and(|it| it.asks_the_same(other));
         others.retain(|other| other.mission.as_ref().is_some_and(is_new));
-        self.offer(settings, missions, key, others);
+        self.offer(missions, key, others);
     }
 }

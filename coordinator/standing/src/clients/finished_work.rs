@@ -1,7 +1,7 @@
 //! An instruction whose work was finished earlier. Its goal holds, yet the user may want the work done anew, as the
 //! option `again` would have it. Neither is guessed: the user is asked.
 
-use lamma_lm::internal::{MOST_READINGS, Note};
+use lamma_lm::{MOST_READINGS, Note};
 use lamma_machine::language::turn::{Directive, Verdict};
 use lamma_machine::machine::service::ServiceView;
 use lamma_planner::WorldState;

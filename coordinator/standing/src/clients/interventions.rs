@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use lamma_machine::machine::service::{Service, ServiceView};
-use lamma_pddl::internal::parse_constraint;
-use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{MonitorRecord, OperatorInput};
+use lamma_pddl::parse_constraint;
+use lamma_protocol::MonitorRecord;
+use lamma_protocol::message::{MAX_INTERVENTIONS, OperatorInput};
 
 use crate::api::{Answer, Rejection, RuleStatus, Ticket};
 use crate::epochs::{Cause, Epochs};
@@ -52,7 +52,7 @@ pub(super) fn list_rules(core: &ServiceView, missions: &Missions) -> Answer {
 }
 
 impl Interventions {
-    pub fn are_waiting(&self) -> bool {
+    pub(crate) fn are_waiting(&self) -> bool {
         !self.waiting.is_empty()
     }
 
@@ -72,7 +72,7 @@ impl Interventions {
         }
     }
 
-    pub fn take_answers(
+    pub(crate) fn take_answers(
         &mut self,
         core: &mut Service,
         missions: &Missions,

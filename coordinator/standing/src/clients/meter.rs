@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::Name;
-use lamma_protocol::internal::{ApiObject, Entry, Stage};
 use lamma_protocol::message::Act;
+use lamma_protocol::record::{ApiObject, Entry};
 use lamma_protocol::status::Attempt;
-use lamma_protocol::{AgentId, Tick};
+use lamma_protocol::{AgentId, Stage, Tick};
 
 use crate::api::{EventKind, MissionStatus, State};
 use crate::context::Context;
@@ -151,7 +151,7 @@ fn doings(cx: &Context, missions: &Missions) -> BTreeMap<AgentId, Doing> {
 
 impl Meter {
     /// Counts the robots' time, and now and then gives the figures as an entry of the record, for the report.
-    pub fn measure(&mut self, cx: &Context, missions: &Missions) -> Option<Entry> {
+    pub(crate) fn measure(&mut self, cx: &Context, missions: &Missions) -> Option<Entry> {
         let now = cx.now();
         let version = cx.core.view().frame()?.version();
         if version == self.version && now < self.looked_at.after_ms(LOOK_MS) {

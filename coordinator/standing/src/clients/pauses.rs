@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::{Activity, Service, ServiceView};
-use lamma_protocol::internal::{Hold, OperatorInput};
-use lamma_protocol::{AgentId, Tick};
+use lamma_protocol::message::OperatorInput;
+use lamma_protocol::{AgentId, Hold, Tick};
 
 use super::interventions::list_rules;
 use super::robots::{find_robot, hold_of, robot_statuses};
@@ -42,7 +42,13 @@ fn find_robots(core: &ServiceView, names: &[String]) -> Result<Vec<AgentId>, Rej
 
 impl Pauses {
     /// The client is answered once the pause of these robots, or of the whole team, has taken effect.
-    pub fn await_effect(&mut self, ticket: Ticket, robots: Vec<AgentId>, is_of_team: bool, since: Tick) {
+    pub(crate) fn await_effect(
+        &mut self,
+        ticket: Ticket,
+        robots: Vec<AgentId>,
+        is_of_team: bool,
+        since: Tick,
+    ) {
         self.waiting.push(Pausing { ticket, robots, is_of_team, since });
     }
 

@@ -10,8 +10,7 @@ use lamma_machine::language::reference::ReadTurn;
 use lamma_machine::language::turn::Verdict;
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::Name;
-use lamma_protocol::JobId;
-use lamma_protocol::internal::Output;
+use lamma_protocol::{JobId, Output};
 
 use super::dialogue::{Dialogue, full_text, unfree_robots};
 use crate::context::Context;
@@ -85,7 +84,7 @@ impl Readings {
 
     /// The mission that a job has read, unless it has to be read again: with the meaning of the submission before it, or
     /// because another series may have taken its robot meanwhile.
-    pub fn finish(
+    pub(crate) fn finish(
         &mut self,
         core: &ServiceView,
         missions: &Missions,
@@ -98,7 +97,7 @@ impl Readings {
             return None;
         }
         let task =
-            if let Verdict::Act(directive) = &read.meaning.0 { directive.mission.as_ref() } else { None };
+            if let Verdict::Act(directive) = &read.meaning { directive.mission.as_ref() } else { None };
         if task.is_some_and(|task| task.extent.times.is_some())
             && !unfree_robots(core, missions).is_subset(&unfree)
         {

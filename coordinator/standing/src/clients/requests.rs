@@ -7,7 +7,7 @@ use lamma_machine::language::reference::ReadTurn;
 use lamma_machine::language::rule::{NoRule, RuleMeaning};
 use lamma_machine::machine::service::{Activity, Service};
 use lamma_pddl::Name;
-use lamma_protocol::internal::{Object, OperatorInput};
+use lamma_protocol::message::{Object, OperatorInput};
 use lamma_protocol::{AgentId, JobId, Tick};
 
 use super::Clients;
@@ -51,7 +51,7 @@ impl Clients {
     }
 
     /// Whether a request cannot be answered before the arbiter has spoken.
-    pub fn awaits_arbiter(&self) -> bool {
+    pub(crate) fn awaits_arbiter(&self) -> bool {
         !self.deferred.is_empty() || self.interventions.are_waiting()
     }
 
@@ -195,7 +195,7 @@ impl Clients {
     }
 
     /// The language model has read an instruction.
-    pub fn turn_read(
+    pub(crate) fn turn_read(
         &mut self,
         cx: &Context,
         missions: &mut Missions,
@@ -203,7 +203,7 @@ impl Clients {
         read: ReadTurn,
     ) -> Commands {
         if job == RECONSIDERING {
-            self.dialogue.reconsidered(&cx.settings, missions, read.meaning);
+            self.dialogue.reconsidered(missions, read.meaning);
             return Commands::default();
         }
         let Some(key) = self.readings.finish(&cx.core, missions, job, &read) else {
@@ -218,7 +218,7 @@ impl Clients {
         self.dialogue.turn_read(cx, missions, key, read.meaning)
     }
 
-    pub fn rule_read(
+    pub(crate) fn rule_read(
         &mut self,
         core: &mut Service,
         epochs: &mut Epochs,
@@ -231,7 +231,7 @@ impl Clients {
     }
 
     /// Takes note of what the arbiter has done, and takes up the requests that have waited for that.
-    pub fn follow_arbiter(
+    pub(crate) fn follow_arbiter(
         &mut self,
         cx: &mut Context,
         missions: &mut Missions,
@@ -264,7 +264,7 @@ impl Clients {
     }
 
     /// Carries out what has been asked for and takes time: leaving, a pause, going down, and the dialogue.
-    pub fn follow_up(&mut self, cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
+    pub(crate) fn follow_up(&mut self, cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
         release_leavers(&mut cx.core, &cx.vocabulary, &mut cx.robots, &cx.progress, missions);
         ask_executors(&mut cx.core, &cx.robots);
         if missions.is_paused() {

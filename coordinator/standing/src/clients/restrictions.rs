@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
 use lamma_protocol::Tick;
-use lamma_protocol::internal::{Entry, Restriction, RestrictionCause as Cause};
+use lamma_protocol::record::{Entry, Restriction, RestrictionCause as Cause};
 use lamma_rolling::Outage;
 
 use super::interventions::list_rules;

@@ -6,9 +6,8 @@ use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_pddl::ast::{Comparison, Condition, NumericExpr};
 use lamma_pddl::{Name, suggest};
 use lamma_planning::plan::team_plan::ground_act;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::Hold;
 use lamma_protocol::status::Attempt;
+use lamma_protocol::{AgentId, Hold};
 use lamma_rolling::Outage;
 
 use crate::api::{HoldState, Rejection, RobotState, RobotStatus};

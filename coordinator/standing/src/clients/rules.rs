@@ -5,10 +5,10 @@
 
 use lamma_machine::language::rule::{NoRule, RuleMeaning, RuleReading};
 use lamma_machine::machine::service::ServiceView;
-use lamma_machine::machine::work::WorkKind;
-use lamma_pddl::internal::parse_constraint;
+use lamma_machine::machine::work::Work;
+use lamma_pddl::parse_constraint;
 use lamma_planning::mission::constraints::only_forbids;
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::message::OperatorInput;
 
 use crate::api::{Rejection, RuleText, Ticket};
 use crate::context::Context;
@@ -76,7 +76,7 @@ impl RuleDesk {
                 let state = core.world_state().unwrap_or_default();
                 let reading =
                     RuleReading { text: instruction.trim().into(), state, team: core.team().clone() };
-                outbox.spawn(RULE_READING, WorkKind::ReadRule(reading));
+                outbox.spawn(RULE_READING, Work::ReadRule(reading));
                 self.unread = Some(UnreadRule { ticket, id, instruction });
                 Ok(NewRule::BeingRead)
             }

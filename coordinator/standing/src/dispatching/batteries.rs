@@ -30,7 +30,7 @@ pub(super) struct BatteryWatch {
 
 impl Dispatching {
     /// Finds out whether the batteries are a reason to dispatch.
-    pub fn watch_batteries(&mut self, cx: &Context) {
+    pub(crate) fn watch_batteries(&mut self, cx: &Context) {
         let (core, watch) = (&cx.core, &self.batteries);
         if cx.vocabulary.structure.consumables.is_empty()
             || core.activity() != Activity::Idle

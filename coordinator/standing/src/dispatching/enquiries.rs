@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 
 use lamma_machine::machine::phase::CancelOnDrop;
 use lamma_machine::machine::service::{Service, ServiceView};
-use lamma_machine::machine::work::WorkKind;
+use lamma_machine::machine::work::Work;
 use lamma_pddl::Name;
 use lamma_planning::auction::{Addressed, Auction, Enquiry, Offers, Progress, Undispatchable};
 use lamma_planning::mission::bans::Ban;
-use lamma_protocol::internal::Answer;
+use lamma_protocol::message::Answer;
 use lamma_protocol::{AgentId, JobId, PackageId};
 
 use crate::jobs::FIRST_ENQUIRY;
@@ -70,7 +70,7 @@ impl Enquiries {
     }
 
     /// Whether the running enquiry has begun without many of the robots that are available now.
-    pub fn lacks_many_robots(&self, core: &ServiceView) -> bool {
+    pub(crate) fn lacks_many_robots(&self, core: &ServiceView) -> bool {
         self.running
             .as_ref()
             .map(|running| running.setting.0.len() + MANY_RETURNED)
@@ -85,7 +85,7 @@ impl Enquiries {
         }
     }
 
-    pub fn note_changes(&mut self, objects: BTreeSet<Name>) {
+    pub(crate) fn note_changes(&mut self, objects: BTreeSet<Name>) {
         if self.is_running() {
             self.changed.extend(objects);
         }
@@ -107,7 +107,7 @@ impl Enquiries {
     fn hand_out(&mut self, outbox: &mut Outbox, auction: Bidding, bids: Vec<Answer>) -> Awaited {
         self.count = self.count.wrapping_add(1);
         let job = JobId(FIRST_ENQUIRY.0 + u64::from(self.count));
-        outbox.spawn(job, WorkKind::Enquire(auction, bids));
+        outbox.spawn(job, Work::Enquire(auction, bids));
         Awaited::Worker(job)
     }
 
@@ -145,7 +145,7 @@ impl Enquiries {
     }
 
     /// Whether the running enquiry has calls that have not been sent yet.
-    pub fn has_unsent_calls(&self) -> bool {
+    pub(crate) fn has_unsent_calls(&self) -> bool {
         matches!(&self.running, Some(Running { awaited: Awaited::Bids { ids, .. }, .. }) if ids.is_empty())
     }
 
@@ -157,7 +157,7 @@ impl Enquiries {
     }
 
     /// Resumes the enquiry once all its calls are answered. Says whether it has, so that the bidders take steps again.
-    pub fn collect_bids(&mut self, core: &mut Service, outbox: &mut Outbox) -> bool {
+    pub(crate) fn collect_bids(&mut self, core: &mut Service, outbox: &mut Outbox) -> bool {
         let bids = match self.running.as_ref().map(|running| &running.awaited) {
             Some(Awaited::Bids { ids, .. }) => ids.iter().map(|id| core.bid(id).cloned()).collect(),
             _ => None,

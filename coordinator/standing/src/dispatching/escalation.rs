@@ -6,7 +6,7 @@
 use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_protocol::Epoch;
-use lamma_protocol::internal::{Cause as RefusalCause, Refusal};
+use lamma_protocol::message::{Cause as RefusalCause, Refusal};
 use lamma_rolling::Outage;
 
 use super::Dispatching;
@@ -41,7 +41,7 @@ impl Dispatching {
         }
     }
 
-    pub fn count_outdated_plan(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
+    pub(crate) fn count_outdated_plan(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
         let next = missions.decide(key, |mission| mission.escalation.tries.after_outdated_plan());
         if next == Some(NextApproach::Stronger) {
             self.escalate(cx, missions, key);
@@ -108,7 +108,7 @@ impl Dispatching {
 
     /// Has a mission whose whole plans have come to nothing planned anew, once the missions that are under way have ended.
     /// False if that has been tried often enough.
-    pub fn plan_after_others(&self, missions: &mut Missions, key: Key) -> bool {
+    pub(crate) fn plan_after_others(&self, missions: &mut Missions, key: Key) -> bool {
         let tries =
             missions.get(key).filter(|it| !it.is_chore()).and_then(|it| it.escalation.tries.restarted());
         let Some(tries) = tries else { return false };
@@ -127,7 +127,7 @@ impl Dispatching {
 
     /// Only a planner finds another way to do work that keeps failing, or has robots look for what a step depends on. The
     /// roadmap has a way round a failing move by itself.
-    pub fn leave_refused_to_planners(
+    pub(crate) fn leave_refused_to_planners(
         &mut self,
         core: &ServiceView,
         progress: &Progress,

@@ -3,8 +3,7 @@
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::ast::Condition;
 use lamma_protocol::Tick;
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::{Subtask, Understood};
+use lamma_protocol::record::{Entry, Subtask, Understood};
 use lamma_rolling::RollingPlan;
 
 use crate::missions::{Mission, Missions};

@@ -3,7 +3,7 @@
 //! An invariant is an `always` constraint. `Restraints` are the prohibitions and monitors that each dispatched step is judged by.
 
 use lamma_machine::machine::service::ServiceView;
-use lamma_pddl::internal::Formula;
+use lamma_pddl::Formula;
 use lamma_planner::WorldState;
 use lamma_planning::mission::constraints::MissionConstraint;
 use lamma_rolling::Restraints;
@@ -31,13 +31,13 @@ pub(super) struct Invariants(Vec<Formula>);
 
 impl Invariants {
     /// Takes note of the invariants in force. Says whether they have changed, which needs a new epoch.
-    pub fn renew(&mut self, missions: &Missions) -> bool {
+    pub(crate) fn renew(&mut self, missions: &Missions) -> bool {
         let invariants = Vec::from_iter(guarding(missions).flat_map(invariants_of));
         std::mem::replace(&mut self.0, invariants) != self.0
     }
 
     /// What binds the dispatched steps that follow a state.
-    pub fn restraints(&self, core: &ServiceView, state: &WorldState) -> Restraints {
+    pub(crate) fn restraints(&self, core: &ServiceView, state: &WorldState) -> Restraints {
         let restraints = core.restraints(state);
         match core.semantics() {
             Some(semantics) => restraints.with_invariants(&self.0, semantics.snapshot(state)),

@@ -103,7 +103,7 @@ impl Dispatching {
 
     /// Without a map, a plan counts on the jobs of the plans before it. Takes back those of less urgent missions that have not
     /// begun. False while the last plan has yet to become jobs.
-    pub fn prepare_sequence(&mut self, missions: &Missions, key: Key) -> bool {
+    pub(crate) fn prepare_sequence(&mut self, missions: &Missions, key: Key) -> bool {
         let Some((plan, own)) = self.plan.as_ref().filter(|plan| !plan.has_map()).zip(missions.get(key))
         else {
             return true;
@@ -220,7 +220,7 @@ impl Dispatching {
     }
 
     /// The worker has come back with the enquiry.
-    pub fn enquired(
+    pub(crate) fn enquired(
         &mut self,
         cx: &mut Context,
         missions: &mut Missions,

@@ -120,17 +120,17 @@ impl Dispatching {
         self.plan.as_ref()
     }
 
-    pub fn plan_mut(&mut self) -> Option<&mut RollingPlan> {
+    pub(crate) fn plan_mut(&mut self) -> Option<&mut RollingPlan> {
         self.plan.as_mut()
     }
 
     /// Whether another mission may have robots.
-    pub fn has_others_than(&self, key: Key) -> bool {
+    pub(crate) fn has_others_than(&self, key: Key) -> bool {
         self.eligible.iter().any(|other| *other != key)
     }
 
     /// Whether there is something to dispatch, and nothing that needs a round.
-    pub fn is_wanted(&self, core: &ServiceView, missions: &Missions) -> bool {
+    pub(crate) fn is_wanted(&self, core: &ServiceView, missions: &Missions) -> bool {
         let awaits_charger =
             |it: &Mission| culprits(it).iter().any(|outage| matches!(outage, Outage::Charger(_)));
         let has_recharges =
@@ -150,7 +150,7 @@ impl Dispatching {
     }
 
     /// What keeps the dispatcher from the missions that are active now.
-    pub fn why_rounds(&self, core: &ServiceView, missions: &Missions) -> Option<String> {
+    pub(crate) fn why_rounds(&self, core: &ServiceView, missions: &Missions) -> Option<String> {
         if let Some(why) = core.objection_to_dispatching().or_else(|| self.enquiries.refusal(core)) {
             return Some(why.into());
         }
@@ -169,13 +169,13 @@ impl Dispatching {
     }
 
     /// When the input is looked at that has come during the interval, or the plan goes on.
-    pub fn dispatches_at(&self, core: &ServiceView) -> Option<Tick> {
+    pub(crate) fn dispatches_at(&self, core: &ServiceView) -> Option<Tick> {
         let next = self.pacing.owed_at().into_iter().chain(self.resumes_at).min();
         next.filter(|_| core.activity() == Activity::Dispatching)
     }
 
     /// The moves of the roadmap that an outage closes, for a search.
-    pub fn moves_closed_by(&mut self, cx: &Context, missions: &Missions, outage: &Outage) -> Vec<Ban> {
+    pub(crate) fn moves_closed_by(&mut self, cx: &Context, missions: &Missions, outage: &Outage) -> Vec<Ban> {
         self.set_situation(cx, missions);
         let plan = self.plan.as_mut().zip(cx.core.semantics());
         plan.map(|(plan, semantics)| plan.moves_closed_by(semantics, outage)).unwrap_or_default()
@@ -185,7 +185,7 @@ impl Dispatching {
 /// An epoch of dispatching.
 impl Dispatching {
     /// Takes up the open epoch.
-    pub fn begin(&mut self, cx: &mut Context, missions: &Missions, outbox: &mut Outbox) {
+    pub(crate) fn begin(&mut self, cx: &mut Context, missions: &Missions, outbox: &mut Outbox) {
         cx.epochs.spend(&cx.core);
         cx.core.begin_dispatching();
         self.behind_since = None;
@@ -217,7 +217,7 @@ impl Dispatching {
     }
 
     /// Forgets all jobs, since the missions are planned in a round.
-    pub fn stop(&mut self, progress: &mut Progress, missions: &mut Missions, outbox: &mut Outbox) {
+    pub(crate) fn stop(&mut self, progress: &mut Progress, missions: &mut Missions, outbox: &mut Outbox) {
         self.end_enquiry(outbox);
         for key in missions.keys(|_| true) {
             missions.note(key, |mission| mission.not_before = None);
@@ -238,7 +238,7 @@ impl Dispatching {
     }
 
     /// Does what has become possible. It may end the epoch.
-    pub fn dispatch(&mut self, cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
+    pub(crate) fn dispatch(&mut self, cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
         if self.enquiries.collect_bids(&mut cx.core, outbox) {
             self.seen.world = None;
         }

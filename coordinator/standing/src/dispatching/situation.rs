@@ -6,8 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_machine::machine::service::ServiceView;
 use lamma_planner::{GroundAct, Literal};
 use lamma_planning::plan::team_plan::ground_act;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::Stage;
+use lamma_protocol::{AgentId, Stage};
 use lamma_rolling::{Availability, Duty, FailingStep, Outage, RollingPlan, Situation, Unended};
 use lamma_structure::requirements;
 

@@ -3,7 +3,7 @@
 //! An `Extent` is what an instruction's own words say about how often its mission is done and how long its robots stay.
 //! The dialogue merges it with the options that the client gave.
 
-use lamma_lm::internal::{Extent, Stay as SpokenStay, Times};
+use lamma_lm::{Extent, Stay as SpokenStay, Times};
 
 use crate::api::{Stay, Submission};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lamma_bidding::schema::named_objects;
-use lamma_lm::internal::Note;
+use lamma_lm::Note;
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::ast::{Condition, GroundAtom, Problem, TypedName};
 use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
@@ -14,10 +14,10 @@ use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::mission::bans::deadlines;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::lots::parts;
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::message::OperatorInput;
 
+use crate::Rules;
 use crate::api::Rejection;
-use crate::internal::Rules;
 use crate::missions::{Event, Key, Mission, Missions, Reason};
 use crate::vocabulary::Vocabulary;
 
@@ -173,7 +173,7 @@ pub(crate) fn understand(
     understanding: MissionSpec,
 ) {
     missions.edit(key, |mission| {
-        mission.status.assumptions = Note::encode_all(&understanding.assumptions);
+        mission.status.assumptions = understanding.assumptions.iter().map(Note::to_string).collect();
         mission.understanding = Some(understanding);
     });
     missions.apply(key, Event::Understood);

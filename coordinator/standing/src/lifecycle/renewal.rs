@@ -6,12 +6,12 @@
 
 use std::collections::BTreeMap;
 
-use lamma_lm::internal::is_only_added;
+use lamma_lm::is_only_added;
 use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, GroundAtom, Term, TypedName};
 use lamma_planning::mission::result::OutcomeKind;
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::message::OperatorInput;
 
 use super::endings::fail;
 use super::goals::{ground_goals, supporting_facts};

@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::parse_ground_atom;
-use lamma_protocol::internal::{Entry, OperatorInput};
+use lamma_protocol::message::OperatorInput;
+use lamma_protocol::record::Entry;
 
 use super::goals::goal_facts;
 use crate::missions::{Event, Mission, Missions, Phase};

@@ -190,7 +190,7 @@ pub(crate) struct Stays {
 
 impl Stays {
     /// Fails the missions whose robots have been observed elsewhere. Gives those whose robots have stayed long enough.
-    pub fn follow(&mut self, cx: &Context, missions: &mut Missions) -> Vec<Key> {
+    pub(crate) fn follow(&mut self, cx: &Context, missions: &mut Missions) -> Vec<Key> {
         let mut kept = Vec::new();
         if !cx.core.view().is_readable() {
             return kept;

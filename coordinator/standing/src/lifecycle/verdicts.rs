@@ -16,8 +16,7 @@ use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::{Activity, ServiceView};
 use lamma_planning::mission::result::OutcomeKind;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::MonitorRecord;
+use lamma_protocol::{AgentId, MonitorRecord};
 use lamma_rolling::{Outage, RollingPlan};
 
 use super::endings::fail;
@@ -46,8 +45,7 @@ pub(crate) fn no_plan(
     key: Key,
     verdict: Verdict,
 ) {
-    if verdict.kind == OutcomeKind::GaveUp && reallocate(&cx.core, &cx.settings, missions, key, &verdict.why)
-    {
+    if verdict.kind == OutcomeKind::GaveUp && reallocate(&cx.core, missions, key, &verdict.why) {
         return;
     }
     if Chore::of(key).is_none() && cx.unavailable.suspects_of(key).next().is_some() {

@@ -26,7 +26,7 @@ impl EventLog {
     }
 
     /// A mission has entered its state.
-    pub fn push_mission(&mut self, mission: &MissionStatus) {
+    pub(crate) fn push_mission(&mut self, mission: &MissionStatus) {
         let reason = mission.reason.as_ref().map(|reason| reason.chars().take(MAX_REASON_CHARS).collect());
         let (id, state) = (mission.submission.id.clone(), mission.state);
         let is_done = state == State::Done;
@@ -34,12 +34,12 @@ impl EventLog {
         self.push(EventKind::Mission { id, state, reason, steps, turns });
     }
 
-    pub fn has_new(&self) -> bool {
+    pub(crate) fn has_new(&self) -> bool {
         !self.new.is_empty()
     }
 
     /// Numbers the new events, and gives them for the journal.
-    pub fn take_new(&mut self, now: Tick) -> Vec<Event> {
+    pub(crate) fn take_new(&mut self, now: Tick) -> Vec<Event> {
         let cursors = self.last_cursor() + 1..;
         let event = |(cursor, kind)| Event { cursor, time_ms: now.0 / 1_000, kind };
         let events = Vec::from_iter(cursors.zip(self.new.drain(..)).map(event));
@@ -57,7 +57,7 @@ impl EventLog {
     }
 
     /// The time from which no event is missing.
-    pub fn complete_since_ms(&self) -> u64 {
+    pub(crate) fn complete_since_ms(&self) -> u64 {
         self.kept.front().filter(|oldest| oldest.cursor > 1).map_or(0, |oldest| oldest.time_ms)
     }
 
@@ -66,7 +66,7 @@ impl EventLog {
         self.kept.iter().rev().take_while(move |event| event.time_ms >= time_ms).map(|event| &event.kind)
     }
 
-    pub fn last_cursor(&self) -> u64 {
+    pub(crate) fn last_cursor(&self) -> u64 {
         self.kept.back().map_or(0, |event| event.cursor)
     }
 

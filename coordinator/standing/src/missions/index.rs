@@ -61,14 +61,14 @@ fn refile<T: Copy + PartialEq, E: Ord>(
 
 impl Index {
     /// Follows any change of a mission but that of the objects which its goal names.
-    pub fn file(&mut self, mission: &mut Mission) {
+    pub(crate) fn file(&mut self, mission: &mut Mission) {
         let standing = (mission.is_active() && !mission.is_chore())
             .then(|| (mission.rank(), mission.status.state == State::Queued));
         let expiry = mission.status.submission.time_limit_ms.map(|ms| mission.submitted.after_ms(ms));
         self.set(mission, !is_plain(mission), standing, expiry);
     }
 
-    pub fn file_objects(&mut self, mission: &mut Mission) {
+    pub(crate) fn file_objects(&mut self, mission: &mut Mission) {
         let objects = mission.objects().filter(|_| !mission.is_chore()).collect();
         self.set_objects(mission, objects);
     }
@@ -106,12 +106,12 @@ impl Index {
         *filed = objects;
     }
 
-    pub fn active_count(&self) -> usize {
+    pub(crate) fn active_count(&self) -> usize {
         self.active.len()
     }
 
     /// The oldest active submission of a lower rank.
-    pub fn oldest_below(&self, rank: i64) -> Option<Key> {
+    pub(crate) fn oldest_below(&self, rank: i64) -> Option<Key> {
         let next_class = |&(rank, is_queued, _): &(i64, bool, Key)| {
             self.active.range((rank, is_queued, Key::MAX)..).next()
         };
@@ -120,15 +120,15 @@ impl Index {
     }
 
     /// The oldest queued submission of this rank that is active.
-    pub fn oldest_queued(&self, rank: i64) -> Option<Key> {
+    pub(crate) fn oldest_queued(&self, rank: i64) -> Option<Key> {
         self.active.range((rank, true, 0)..=(rank, true, Key::MAX)).next().map(|(.., key)| *key)
     }
 
-    pub fn expired(&self, now: Tick) -> impl Iterator<Item = Key> {
+    pub(crate) fn expired(&self, now: Tick) -> impl Iterator<Item = Key> {
         self.expiries.range(..=(now, Key::MAX)).map(|(_, key)| *key)
     }
 
-    pub fn naming(&self, object: &Name) -> impl Iterator<Item = Key> + use<'_> {
+    pub(crate) fn naming(&self, object: &Name) -> impl Iterator<Item = Key> + use<'_> {
         self.objects.range((object.clone(), 0)..=(object.clone(), Key::MAX)).map(|(_, key)| *key)
     }
 }

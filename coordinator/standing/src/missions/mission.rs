@@ -155,7 +155,7 @@ pub(crate) struct Granted {
 }
 
 impl Granted {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.robots.is_empty() && self.staying.is_empty()
     }
 }
@@ -268,11 +268,11 @@ impl Mission {
         has_changed
     }
 
-    pub fn phase(&self) -> &Phase {
+    pub(crate) fn phase(&self) -> &Phase {
         &self.phase
     }
 
-    pub fn since(&self) -> Tick {
+    pub(crate) fn since(&self) -> Tick {
         self.since
     }
 
@@ -280,66 +280,66 @@ impl Mission {
         &self.status.submission.id
     }
 
-    pub fn is_running(&self) -> bool {
+    pub(crate) fn is_running(&self) -> bool {
         matches!(self.phase, Phase::Running(_))
     }
 
-    pub fn is_being_planned(&self) -> bool {
+    pub(crate) fn is_being_planned(&self) -> bool {
         matches!(self.phase, Phase::Planning { .. })
     }
 
-    pub fn is_withdrawing(&self) -> bool {
+    pub(crate) fn is_withdrawing(&self) -> bool {
         matches!(self.phase, Phase::Withdrawing(_))
     }
 
     /// See [`Phase::competes`].
-    pub fn competes(&self) -> bool {
+    pub(crate) fn competes(&self) -> bool {
         self.phase.competes()
     }
 
     /// See [`Phase::is_active`].
-    pub fn is_active(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         self.phase.is_active()
     }
 
-    pub fn is_starved(&self) -> bool {
+    pub(crate) fn is_starved(&self) -> bool {
         self.ageing.overtaken >= MAX_OVERTAKEN
     }
 
     /// Its priority, raised if a deadline presses or it has been overtaken too often.
-    pub fn rank(&self) -> i64 {
+    pub(crate) fn rank(&self) -> i64 {
         if self.is_starved() {
             return i64::MAX;
         }
         2 * i64::from(self.status.submission.priority) + i64::from(self.ageing.is_pressed)
     }
 
-    pub fn is_series(&self) -> bool {
+    pub(crate) fn is_series(&self) -> bool {
         let Submission { every_ms, times, .. } = self.status.submission;
         every_ms.or(times).is_some() || self.turns.is_endless
     }
 
-    pub fn has_had_all_turns(&self) -> bool {
+    pub(crate) fn has_had_all_turns(&self) -> bool {
         self.status.submission.times.is_some_and(|times| self.turns.ended >= times)
     }
 
     /// Whether its robots are to stay at its goal.
-    pub fn stays(&self) -> bool {
+    pub(crate) fn stays(&self) -> bool {
         self.status.submission.stay_ms.is_some()
     }
 
-    pub fn staying(&self) -> Option<&Staying> {
+    pub(crate) fn staying(&self) -> Option<&Staying> {
         match &self.phase {
             Phase::Staying(stay) => Some(stay),
             _ => None,
         }
     }
 
-    pub fn is_chore(&self) -> bool {
+    pub(crate) fn is_chore(&self) -> bool {
         self.key >= FIRST_CHORE
     }
 
-    pub fn subgoals(&self) -> impl Iterator<Item = &Subgoal> {
+    pub(crate) fn subgoals(&self) -> impl Iterator<Item = &Subgoal> {
         self.understanding.iter().flat_map(|task| &task.subgoals)
     }
 
@@ -348,44 +348,44 @@ impl Mission {
         self.subgoals().flat_map(|subgoal| named_objects(&subgoal.goal))
     }
 
-    pub fn names(&self, object: &Name) -> bool {
+    pub(crate) fn names(&self, object: &Name) -> bool {
         self.objects().any(|own| own == *object)
     }
 
     /// Whether its sub-goals have to be reached in an order.
-    pub fn is_ordered(&self) -> bool {
+    pub(crate) fn is_ordered(&self) -> bool {
         !self.is_chore() && self.subgoals().any(|subgoal| !subgoal.lasting || !subgoal.after.is_empty())
     }
 
     /// A new plan counts a step in flight as done, and reservations do not keep a requested order. So an ordered
     /// mission joins the next plan only when its steps have ended.
-    pub fn awaits_own_step(&self) -> bool {
+    pub(crate) fn awaits_own_step(&self) -> bool {
         !self.attempts.is_empty() && self.is_ordered()
     }
 
     /// Its own prohibitions and constraints.
-    pub fn bans(&self) -> &[Ban] {
+    pub(crate) fn bans(&self) -> &[Ban] {
         self.understanding.as_ref().map_or(&[], |task| &task.bans)
     }
 
-    pub fn revoked_facts(&self) -> impl Iterator<Item = GroundAtom> {
+    pub(crate) fn revoked_facts(&self) -> impl Iterator<Item = GroundAtom> {
         self.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok())
     }
 
     /// The sub-goals that the dispatcher works on now: those that wait for no other.
-    pub fn stage(&self) -> impl Iterator<Item = (usize, &Subgoal)> {
+    pub(crate) fn stage(&self) -> impl Iterator<Item = (usize, &Subgoal)> {
         let is_past = |index: &usize| self.reached.contains(index) || self.past.contains(index);
         let subgoals = self.subgoals().enumerate();
         subgoals.filter(move |(index, subgoal)| !is_past(index) && subgoal.after.iter().all(is_past))
     }
 
     /// Whether sub-goals wait for those of its present stage.
-    pub fn has_later_stage(&self) -> bool {
+    pub(crate) fn has_later_stage(&self) -> bool {
         let all = self.understanding.as_ref().map_or(0, |task| task.subgoals.len());
         self.reached.union(&self.past).count() + self.stage().count() < all
     }
 
-    pub fn prepared(&self) -> Option<&Arc<Prepared>> {
+    pub(crate) fn prepared(&self) -> Option<&Arc<Prepared>> {
         match &self.phase {
             Phase::Planned { plan, .. } => Some(plan),
             _ => None,
@@ -394,7 +394,7 @@ impl Mission {
 
     /// The steps of its prepared plan that its present stage needs. The later steps only show that the stage is no dead
     /// end.
-    pub fn planned_steps(&self) -> Option<Vec<&TimedStep>> {
+    pub(crate) fn planned_steps(&self) -> Option<Vec<&TimedStep>> {
         let prepared = self.prepared()?;
         if !self.has_later_stage() || prepared.is_search() {
             return Some(prepared.plan.timeline.iter().collect());
@@ -402,43 +402,43 @@ impl Mission {
         Some(prepared.steps_for(&Vec::from_iter(self.stage().map(|(index, _)| index))))
     }
 
-    pub fn planned_acts(&self) -> Option<Vec<GroundAct>> {
+    pub(crate) fn planned_acts(&self) -> Option<Vec<GroundAct>> {
         Some(self.planned_steps()?.iter().map(|step| ground_act(&step.act)).collect())
     }
 
     /// How long its prepared plan goes on after the present stage.
-    pub fn time_after_stage(&self) -> Option<f64> {
+    pub(crate) fn time_after_stage(&self) -> Option<f64> {
         let ends = |steps: Vec<&TimedStep>| steps.iter().map(|it| it.start + it.duration).fold(0.0, f64::max);
         Some(ends(self.prepared()?.plan.timeline.iter().collect()) - ends(self.planned_steps()?))
     }
 
     /// The sub-task id under which the event log lists the mission when it is dispatched as a whole.
-    pub fn subtask_id(&self) -> String {
+    pub(crate) fn subtask_id(&self) -> String {
         format!("{}/s1", self.id())
     }
 
     /// Whether a robot has worked on it.
-    pub fn has_begun(&self) -> bool {
+    pub(crate) fn has_begun(&self) -> bool {
         !self.status.robots.is_empty()
     }
 
     /// The earlier of its deadline and the end of its time limit.
-    pub fn due(&self) -> Option<Tick> {
+    pub(crate) fn due(&self) -> Option<Tick> {
         let Submission { deadline_ms, time_limit_ms, .. } = self.status.submission;
         deadline_ms.into_iter().chain(time_limit_ms).min().map(|ms| self.submitted.after_ms(ms))
     }
 
-    pub fn age_ms(&self, now: Tick) -> f64 {
+    pub(crate) fn age_ms(&self, now: Tick) -> f64 {
         now.since_us(self.submitted) as f64 / 1e3
     }
 
     /// By how many seconds it misses its deadline if it is done `ms` after its submission.
-    pub fn lateness(&self, ms: f64) -> Option<f64> {
+    pub(crate) fn lateness(&self, ms: f64) -> Option<f64> {
         let late = ms - self.status.submission.deadline_ms? as f64;
         (late > 0.0).then_some(late / 1e3)
     }
 
-    pub fn is_out_of_time(&self, now: Tick) -> bool {
+    pub(crate) fn is_out_of_time(&self, now: Tick) -> bool {
         let has_passed = |limit: u64| self.age_ms(now) >= limit as f64;
         !matches!(self.phase, Phase::Dormant(_) | Phase::Recurring { .. })
             && self.status.submission.time_limit_ms.is_some_and(has_passed)

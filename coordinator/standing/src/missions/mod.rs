@@ -20,6 +20,7 @@ pub(super) use leftovers::{Setback, Untidy};
 pub(super) use mission::{Chore, Granted, Key, Mission};
 pub(super) use phase::{Event, Phase, Staying, Verdict};
 pub(super) use reason::Reason;
+pub use store::MAX_FINISHED;
+pub(crate) use store::MAX_OPEN;
 pub(super) use store::{Changes, MAX_ID_BYTES, Missions};
-pub use store::{MAX_FINISHED, MAX_OPEN};
 pub(super) use unread::Preview;

@@ -244,7 +244,7 @@ impl Phase {
     }
 
     /// Whether the mission has a place in the order of missions, so that later ones about the same things wait for it.
-    pub fn competes(&self) -> bool {
+    pub(crate) fn competes(&self) -> bool {
         !matches!(
             self,
             Phase::Dormant(_)
@@ -257,22 +257,22 @@ impl Phase {
     }
 
     /// Whether the team has anything to do for the mission now.
-    pub fn is_active(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         self.competes() && !matches!(self, Phase::Obstructed { .. })
     }
 
     /// Whether only other missions can keep it from robots.
-    pub fn is_admissible(&self) -> bool {
+    pub(crate) fn is_admissible(&self) -> bool {
         matches!(self, Phase::Ready(_) | Phase::Running(_) | Phase::Planned { .. })
     }
 
     /// Whether it cannot go on until something changes.
-    pub fn is_halted(&self) -> bool {
+    pub(crate) fn is_halted(&self) -> bool {
         matches!(self, Phase::Obstructed { .. } | Phase::Blocked { .. })
     }
 
     /// Whether it waits for something that is unavailable, or for a step of its own that hangs or is held.
-    pub fn awaits_repair(&self) -> bool {
+    pub(crate) fn awaits_repair(&self) -> bool {
         use Reason::{BehindOverdueStep, OwnStepOverdue, StepHeld, Unavailable};
         matches!(
             self,
@@ -282,7 +282,7 @@ impl Phase {
         )
     }
 
-    pub fn needs_check(&self) -> bool {
+    pub(crate) fn needs_check(&self) -> bool {
         matches!(
             self,
             Phase::Checking(_)

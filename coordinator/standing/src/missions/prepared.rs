@@ -5,8 +5,8 @@
 
 use lamma_planner::WorldState;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
-use lamma_protocol::internal::{Awaited, Step, Waits};
-use lamma_protocol::message::Gate;
+use lamma_protocol::message::{Gate, Step};
+use lamma_protocol::{Awaited, Waits};
 
 /// A plan for one mission, and the state that it starts from.
 #[derive(Debug)]
@@ -17,12 +17,12 @@ pub(crate) struct Prepared {
 
 impl Prepared {
     /// Whether it only has robots look for what is hidden.
-    pub fn is_search(&self) -> bool {
+    pub(crate) fn is_search(&self) -> bool {
         self.plan.ends.is_empty() && !self.plan.timeline.is_empty()
     }
 
     /// The steps that these sub-goals need.
-    pub fn steps_for(&self, subgoals: &[usize]) -> Vec<&TimedStep> {
+    pub(crate) fn steps_for(&self, subgoals: &[usize]) -> Vec<&TimedStep> {
         let TeamPlan { steps, timeline, ends, .. } = &self.plan;
         let own = ends.iter().filter(|end| end.subgoals.iter().any(|it| subgoals.contains(it)));
         let mut wanted = Vec::from_iter(own.map(|end| (end.member, end.done.index())));

@@ -76,16 +76,16 @@ pub(crate) enum Approach {
 }
 
 impl Approach {
-    pub fn makes_jobs(self) -> bool {
+    pub(crate) fn makes_jobs(self) -> bool {
         matches!(self, Approach::Bids | Approach::PlannedWork)
     }
 
-    pub fn is_whole(self) -> bool {
+    pub(crate) fn is_whole(self) -> bool {
         matches!(self, Approach::Scheduled | Approach::WholePlan)
     }
 
     /// The approach after this one has come to nothing. A whole plan is at once the best while no other robots drive.
-    pub fn stronger(self, company: Company, is_chore: bool) -> Option<Approach> {
+    pub(crate) fn stronger(self, company: Company, is_chore: bool) -> Option<Approach> {
         match self {
             Approach::Bids if (company.has_others || company.shares_machines) && !is_chore => {
                 Some(Approach::PlannedWork)
@@ -136,7 +136,7 @@ impl Overruns {
     pub const NONE: Overruns = Overruns(0);
 
     /// How long a search or a round may hold up other missions. It begins with at least `least_us`.
-    pub fn budget_us(self, least_us: u64) -> u64 {
+    pub(crate) fn budget_us(self, least_us: u64) -> u64 {
         BUDGET_US.max(least_us) << self.0.min(MOST_DOUBLINGS)
     }
 }
@@ -157,22 +157,22 @@ pub(crate) struct Tries {
 }
 
 impl Tries {
-    pub fn after_failure(&mut self) -> NextApproach {
+    pub(crate) fn after_failure(&mut self) -> NextApproach {
         self.failures += 1;
         if self.failures >= MOST_FAILURES { NextApproach::Stronger } else { NextApproach::Same }
     }
 
-    pub fn after_outdated_plan(&mut self) -> NextApproach {
+    pub(crate) fn after_outdated_plan(&mut self) -> NextApproach {
         self.outdated += 1;
         if self.outdated >= MOST_OUTDATED { NextApproach::Stronger } else { NextApproach::Same }
     }
 
-    pub fn has_outdated_plan(&self) -> bool {
+    pub(crate) fn has_outdated_plan(&self) -> bool {
         self.outdated > 0
     }
 
     /// Its jobs or its plan have been handed out. A search for what is hidden is not expected to reach the goal.
-    pub fn note_placed(&mut self, is_search: bool) {
+    pub(crate) fn note_placed(&mut self, is_search: bool) {
         self.outdated = 0;
         if is_search {
             self.failures = 0;
@@ -180,7 +180,7 @@ impl Tries {
     }
 
     /// The counts with which the strongest approach begins anew, unless it has done so often enough.
-    pub fn restarted(self) -> Option<Tries> {
+    pub(crate) fn restarted(self) -> Option<Tries> {
         (self.restarts < MOST_RESTARTS).then(|| Tries { restarts: self.restarts + 1, ..Tries::default() })
     }
 }
@@ -224,7 +224,7 @@ impl Retry {
 
 /// Failed steps.
 impl Retry {
-    pub fn after_failed_step(&mut self) -> AfterFailedStep {
+    pub(crate) fn after_failed_step(&mut self) -> AfterFailedStep {
         self.failed_steps += 1;
         if self.failed_steps >= MOST_FAILED_STEPS {
             AfterFailedStep::GiveUp { failed_steps: self.failed_steps }
@@ -233,30 +233,30 @@ impl Retry {
         }
     }
 
-    pub fn has_failed_step(&self) -> bool {
+    pub(crate) fn has_failed_step(&self) -> bool {
         self.failed_steps > 0
     }
 
     /// Of the missions that wait for a failing step, the one with the highest priority tries it. That is the one with the
     /// most failures, whose load is likely to be nearest to the step.
-    pub fn trial_priority(&self) -> impl Ord + use<> {
+    pub(crate) fn trial_priority(&self) -> impl Ord + use<> {
         self.failed_steps
     }
 
     /// Whether it is given up if it has no way round a step that keeps failing.
-    pub fn has_tried_enough(&self) -> bool {
+    pub(crate) fn has_tried_enough(&self) -> bool {
         self.failed_steps >= MOST_TRIES
     }
 
     /// How often it has paused for a step that keeps failing.
-    pub fn pauses(&self) -> u32 {
+    pub(crate) fn pauses(&self) -> u32 {
         self.failed_steps.saturating_sub(FIRST_TRIES)
     }
 }
 
 /// Rounds, and the time for planning.
 impl Retry {
-    pub fn fit(&self) -> Fit {
+    pub(crate) fn fit(&self) -> Fit {
         match self.failed_rounds {
             0 => Fit::WithOthers,
             1..MOST_FAILED_ROUNDS => Fit::OneByOne,
@@ -264,57 +264,57 @@ impl Retry {
         }
     }
 
-    pub fn note_failed_round(&mut self) {
+    pub(crate) fn note_failed_round(&mut self) {
         self.failed_rounds += 1;
     }
 
     /// It has no plan even by itself. The other missions were not to blame, so it returns one by one and holds nobody back.
-    pub fn note_blocked(&mut self) {
+    pub(crate) fn note_blocked(&mut self) {
         self.failed_rounds = 1;
     }
 
     /// The dispatcher has given it a robot.
-    pub fn forget_failed_rounds(&mut self) {
+    pub(crate) fn forget_failed_rounds(&mut self) {
         self.failed_rounds = 0;
     }
 
-    pub fn overruns(&self) -> Overruns {
+    pub(crate) fn overruns(&self) -> Overruns {
         self.overruns
     }
 
-    pub fn has_overrun(&self) -> bool {
+    pub(crate) fn has_overrun(&self) -> bool {
         self.overruns > Overruns::NONE
     }
 
-    pub fn note_overrun(&mut self) {
+    pub(crate) fn note_overrun(&mut self) {
         self.overruns.0 += 1;
     }
 
-    pub fn has_planning_setbacks(&self) -> bool {
+    pub(crate) fn has_planning_setbacks(&self) -> bool {
         self.failed_rounds > 0 || self.has_overrun()
     }
 
     /// A round with it has found a plan.
-    pub fn forget_planning_setbacks(&mut self) {
+    pub(crate) fn forget_planning_setbacks(&mut self) {
         (self.failed_rounds, self.overruns) = (0, Overruns::NONE);
     }
 
-    pub fn may_be_released(&self) -> bool {
+    pub(crate) fn may_be_released(&self) -> bool {
         self.releases < MOST_RELEASES
     }
 
-    pub fn note_release(&mut self) {
+    pub(crate) fn note_release(&mut self) {
         self.releases += 1;
     }
 }
 
 /// Charge.
 impl Retry {
-    pub fn note_out_of_range(&mut self) {
+    pub(crate) fn note_out_of_range(&mut self) {
         self.is_out_of_range = true;
     }
 
-    pub fn after_draining_plan(&mut self) -> AfterDrainingPlan {
+    pub(crate) fn after_draining_plan(&mut self) -> AfterDrainingPlan {
         self.draining_plans += 1;
         if self.draining_plans < MOST_DRAINING_PLANS {
             return AfterDrainingPlan::NewPlan;
@@ -324,22 +324,22 @@ impl Retry {
     }
 
     /// Whether it gets new jobs at once, so as to use another charger than the dead one.
-    pub fn may_try_other_charger(&self) -> bool {
+    pub(crate) fn may_try_other_charger(&self) -> bool {
         self.detours < MOST_DETOURS
     }
 
-    pub fn note_other_charger(&mut self) {
+    pub(crate) fn note_other_charger(&mut self) {
         self.detours += 1;
     }
 
     /// Its whole plan has been handed out, or it has to wait for other circumstances.
-    pub fn forget_charge(&mut self) {
+    pub(crate) fn forget_charge(&mut self) {
         (self.draining_plans, self.is_out_of_range) = (0, false);
     }
 
     /// What its next whole plan has to leave the robots. A charger that has failed is waited for, and no reason to count on the
     /// model's drain.
-    pub fn thrift(&self, do_all_chargers_work: bool) -> Thrift {
+    pub(crate) fn thrift(&self, do_all_chargers_work: bool) -> Thrift {
         match (self.is_out_of_range, self.draining_plans) {
             (true, 1..) if do_all_chargers_work => Thrift::ModelsReserve,
             (false, count) if count < PLANS_AT_WORKING_LEVEL => Thrift::WorkingLevel,
@@ -351,7 +351,7 @@ impl Retry {
 /// Searches that have given up. That proves nothing: other robots may only have been in the way, and the dispatcher gets through
 /// crowds in which a planner gives up.
 impl Retry {
-    pub fn schedule(&mut self, now: Tick, steps_ended: u64) {
+    pub(crate) fn schedule(&mut self, now: Tick, steps_ended: u64) {
         self.searches += 1;
         self.pending = Some((now, steps_ended));
     }
@@ -360,21 +360,21 @@ impl Retry {
         self.pending = None;
     }
 
-    pub fn note_failed_bids(&mut self, generation: u64) {
+    pub(crate) fn note_failed_bids(&mut self, generation: u64) {
         self.bid_in = Some(generation);
     }
 
-    pub fn may_return_to_bids(&self, generation: u64) -> bool {
+    pub(crate) fn may_return_to_bids(&self, generation: u64) -> bool {
         self.bid_in != Some(generation) && self.returns < MOST_RETURNS
     }
 
-    pub fn note_return_to_bids(&mut self, generation: u64) {
+    pub(crate) fn note_return_to_bids(&mut self, generation: u64) {
         self.bid_in = Some(generation);
         self.returns += 1;
     }
 
     /// Without a step in between, the search would only end as before.
-    pub fn is_due(&self, now: Tick, steps_ended: u64, is_team_idle: bool) -> bool {
+    pub(crate) fn is_due(&self, now: Tick, steps_ended: u64, is_team_idle: bool) -> bool {
         let Some((then, steps_then)) = self.pending else { return false };
         let is_prompt = is_team_idle && self.searches <= PROMPT_TRIES;
         steps_ended > steps_then && (is_prompt || then.after_ms(PAUSE_MS * u64::from(self.searches)) <= now)

@@ -91,7 +91,7 @@ impl Missions {
     }
 
     /// The open missions without the chores.
-    pub fn submitted(&self) -> impl DoubleEndedIterator<Item = &Mission> {
+    pub(crate) fn submitted(&self) -> impl DoubleEndedIterator<Item = &Mission> {
         self.open.range(..FIRST_CHORE).map(|(_, mission)| tally::visit(mission))
     }
 
@@ -101,11 +101,11 @@ impl Missions {
     }
 
     /// The number of active missions without the chores.
-    pub fn active_count(&self) -> usize {
+    pub(crate) fn active_count(&self) -> usize {
         self.index.active_count()
     }
 
-    pub fn chores(&self) -> impl Iterator<Item = &Mission> {
+    pub(crate) fn chores(&self) -> impl Iterator<Item = &Mission> {
         self.open.range(FIRST_CHORE..).map(|(_, mission)| tally::visit(mission))
     }
 
@@ -114,12 +114,15 @@ impl Missions {
     }
 
     /// The submitted missions that pass a test which no plain order passes, oldest first. See `index::is_plain`.
-    pub fn unusual(&self, wanted: impl Fn(&Mission) -> bool) -> impl Iterator<Item = &Mission> {
+    pub(crate) fn unusual(&self, wanted: impl Fn(&Mission) -> bool) -> impl Iterator<Item = &Mission> {
         self.unusual_with_chores(move |mission| !mission.is_chore() && wanted(mission))
     }
 
     /// The same, and then the chores that pass it.
-    pub fn unusual_with_chores(&self, wanted: impl Fn(&Mission) -> bool) -> impl Iterator<Item = &Mission> {
+    pub(crate) fn unusual_with_chores(
+        &self,
+        wanted: impl Fn(&Mission) -> bool,
+    ) -> impl Iterator<Item = &Mission> {
         let is_missed = |mission: &Mission| wanted(mission) && !self.index.unusual.contains(&mission.key);
         debug_assert!(
             !tally::uncounted(|| self.open.values().any(is_missed)),
@@ -128,38 +131,38 @@ impl Missions {
         self.index.unusual.iter().filter_map(|key| self.get(*key)).filter(move |mission| wanted(mission))
     }
 
-    pub fn has_unusual(&self, wanted: impl Fn(&Mission) -> bool) -> bool {
+    pub(crate) fn has_unusual(&self, wanted: impl Fn(&Mission) -> bool) -> bool {
         self.unusual(wanted).next().is_some()
     }
 
     /// As [`Self::keys`], for a test that no plain order passes.
-    pub fn unusual_keys(&self, wanted: impl Fn(&Mission) -> bool) -> Vec<Key> {
+    pub(crate) fn unusual_keys(&self, wanted: impl Fn(&Mission) -> bool) -> Vec<Key> {
         self.unusual_with_chores(wanted).map(|mission| mission.key).collect()
     }
 
     /// The submitted missions whose goals name an object, oldest first.
-    pub fn naming(&self, object: &Name) -> impl Iterator<Item = &Mission> + use<'_> {
+    pub(crate) fn naming(&self, object: &Name) -> impl Iterator<Item = &Mission> + use<'_> {
         self.index.naming(object).filter_map(|key| self.get(key))
     }
 
     /// The missions whose time limits have ended, oldest first.
-    pub fn out_of_time(&self, now: Tick) -> BTreeSet<Key> {
+    pub(crate) fn out_of_time(&self, now: Tick) -> BTreeSet<Key> {
         self.index.expired(now).filter(|key| self.is(*key, |mission| mission.is_out_of_time(now))).collect()
     }
 
     /// The oldest active mission that this one goes before, by its rank or by its due time.
-    pub fn oldest_behind(&self, ahead: &Mission) -> Option<Key> {
+    pub(crate) fn oldest_behind(&self, ahead: &Mission) -> Option<Key> {
         let queued =
             self.index.oldest_queued(ahead.rank()).filter(|key| ahead.due().is_some() && *key < ahead.key);
         self.index.oldest_below(ahead.rank()).into_iter().chain(queued).min()
     }
 
-    pub fn get(&self, key: Key) -> Option<&Mission> {
+    pub(crate) fn get(&self, key: Key) -> Option<&Mission> {
         self.open.get(&key).map(tally::visit)
     }
 
     /// The open mission with this id.
-    pub fn with_id(&self, id: &str) -> Option<&Mission> {
+    pub(crate) fn with_id(&self, id: &str) -> Option<&Mission> {
         self.get(*self.keys.get(id)?)
     }
 
@@ -170,14 +173,14 @@ impl Missions {
 
     /// A mission that this one could not be planned with. One that awaits a repair may wait for ever, so it counts only while
     /// its invariants bind the team.
-    pub fn ahead_of(&self, mission: &Mission) -> Option<&Mission> {
+    pub(crate) fn ahead_of(&self, mission: &Mission) -> Option<&Mission> {
         let has_invariants = |other: &Mission| other.bans().iter().any(|ban| ban.invariant().is_some());
         let mut others = mission.behind.iter().filter_map(|key| self.get(*key));
         others.find(|other| other.competes() && (!other.phase.awaits_repair() || has_invariants(other)))
     }
 
     /// The mission for which a robot stays where it is.
-    pub fn keeping(&self, agent: AgentId) -> Option<&Mission> {
+    pub(crate) fn keeping(&self, agent: AgentId) -> Option<&Mission> {
         self.unusual(|mission| mission.staying().is_some_and(|stay| stay.robots.contains(&agent))).next()
     }
 
@@ -192,19 +195,19 @@ impl Missions {
     }
 
     /// The key of an open or a recently finished mission.
-    pub fn key_of(&self, id: &str) -> Option<Key> {
+    pub(crate) fn key_of(&self, id: &str) -> Option<Key> {
         self.keys.get(id).copied().or_else(|| {
             self.finished.iter().rfind(|(_, status)| status.submission.id == id).map(|(key, _)| *key)
         })
     }
 
     /// The facts that were withdrawn for missions that have ended, and may have to be restored.
-    pub fn unrestored(&self) -> &BTreeSet<String> {
+    pub(crate) fn unrestored(&self) -> &BTreeSet<String> {
         &self.unrestored
     }
 
     /// What missions that have ended have not put back.
-    pub fn untidy(&self) -> &[Untidy] {
+    pub(crate) fn untidy(&self) -> &[Untidy] {
         &self.untidy
     }
 
@@ -212,18 +215,18 @@ impl Missions {
         self.revision
     }
 
-    pub fn is_paused(&self) -> bool {
+    pub(crate) fn is_paused(&self) -> bool {
         self.is_paused
     }
 
-    pub fn news(&self) -> &[MissionStatus] {
+    pub(crate) fn news(&self) -> &[MissionStatus] {
         &self.news
     }
 }
 
 /// Changing.
 impl Missions {
-    pub fn set_now(&mut self, now: Tick) {
+    pub(crate) fn set_now(&mut self, now: Tick) {
         self.now = now;
     }
 
@@ -261,7 +264,7 @@ impl Missions {
         Some(mission)
     }
 
-    pub fn add_chore(&mut self, chore: Chore, submission: Submission, task: MissionSpec) {
+    pub(crate) fn add_chore(&mut self, chore: Chore, submission: Submission, task: MissionSpec) {
         let mut mission = Mission::new(chore.key(), submission, self.now);
         mission.understanding = Some(task);
         self.insert(mission);
@@ -280,18 +283,18 @@ impl Missions {
     }
 
     /// Changes other things about an open mission than its phase.
-    pub fn edit(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
+    pub(crate) fn edit(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
         self.keep(key, change);
         self.publish(key, true);
     }
 
     /// Changes what neither clients, nor admission, nor a restarted team need to know at once. That is never its goal.
-    pub fn note(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
+    pub(crate) fn note(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
         self.decide(key, change);
     }
 
     /// As [`Self::note`], for a change that returns a decision. `None` if the mission has ended.
-    pub fn decide<D>(&mut self, key: Key, change: impl FnOnce(&mut Mission) -> D) -> Option<D> {
+    pub(crate) fn decide<D>(&mut self, key: Key, change: impl FnOnce(&mut Mission) -> D) -> Option<D> {
         let mission = tally::visit(self.open.get_mut(&key)?);
         let decision = change(mission);
         self.index.file(mission);
@@ -308,7 +311,7 @@ impl Missions {
     }
 
     /// A mission has finished before the older ones that are active. They learn of it in [`Self::count_passings`].
-    pub fn note_passing(&mut self, finished: Key) {
+    pub(crate) fn note_passing(&mut self, finished: Key) {
         self.passing.push(finished);
         if self.passing.len() >= self.open.len() {
             self.count_passings();
@@ -317,7 +320,7 @@ impl Missions {
 
     /// Brings `Ageing::passed` up to date, in one pass for all missions that have finished. Running missions count as
     /// passed too: a robot may only be driving towards one, and may turn away again.
-    pub fn count_passings(&mut self) {
+    pub(crate) fn count_passings(&mut self) {
         let mut passing = std::mem::take(&mut self.passing);
         passing.sort_unstable();
         let older = self.open.range_mut(..passing.last().copied().unwrap_or(0));
@@ -327,12 +330,12 @@ impl Missions {
     }
 
     /// Raises the revision so that admission is decided again, for a change that the journal does not need.
-    pub fn touch(&mut self) {
+    pub(crate) fn touch(&mut self) {
         self.revision += 1;
     }
 
     /// Chooses another way to plan a mission. A search that runs for the previous way is ended.
-    pub fn set_approach(&mut self, key: Key, approach: Approach) {
+    pub(crate) fn set_approach(&mut self, key: Key, approach: Approach) {
         let needs_round = approach.is_whole() && PlanningStage::WholePlans.is_off();
         let approach = if needs_round { Approach::Round } else { approach };
         self.note(key, |mission| mission.escalation = Escalation::to(approach));
@@ -343,18 +346,18 @@ impl Missions {
     }
 
     /// Forgets a plan that has been handed out, or is of no use.
-    pub fn drop_plan(&mut self, key: Key) {
+    pub(crate) fn drop_plan(&mut self, key: Key) {
         if self.is(key, |mission| matches!(mission.phase, Phase::Planned { .. })) {
             self.apply(key, Event::Released);
         }
     }
 
     /// A withdrawn fact needs no restoring any more.
-    pub fn settle_withdrawn(&mut self, fact: &str) {
+    pub(crate) fn settle_withdrawn(&mut self, fact: &str) {
         self.has_other_unrestored |= self.unrestored.remove(fact);
     }
 
-    pub fn set_untidy(&mut self, mut untidy: Vec<Untidy>) {
+    pub(crate) fn set_untidy(&mut self, mut untidy: Vec<Untidy>) {
         untidy.retain(|entry| !entry.literals.is_empty());
         self.has_other_untidy |= untidy != self.untidy;
         self.untidy = untidy;
@@ -367,7 +370,7 @@ impl Missions {
         }
     }
 
-    pub fn set_paused(&mut self, paused: bool) {
+    pub(crate) fn set_paused(&mut self, paused: bool) {
         if std::mem::replace(&mut self.is_paused, paused) != paused {
             self.events.push(EventKind::Team { paused });
             for key in self.keys(|_| true) {
@@ -404,7 +407,7 @@ impl Missions {
     }
 
     /// Moves a mission to a final state, and gives it as it was.
-    pub fn end(
+    pub(crate) fn end(
         &mut self,
         key: Key,
         state: State,
@@ -432,26 +435,26 @@ impl Missions {
         Some(mission)
     }
 
-    pub fn end_chore(&mut self, chore: Chore) {
+    pub(crate) fn end_chore(&mut self, chore: Chore) {
         self.end(chore.key(), State::Cancelled, OutcomeKind::GaveUp, None);
     }
 
     /// Drops a mission without an outcome, since it is added again.
-    pub fn forget(&mut self, key: Key) {
+    pub(crate) fn forget(&mut self, key: Key) {
         self.leave_withdrawn(key);
         self.forgotten.push(key);
         self.revision += 1;
         self.restore(Changes { forgotten: vec![key], ..Changes::default() });
     }
 
-    pub fn take_news(&mut self) -> Vec<MissionStatus> {
+    pub(crate) fn take_news(&mut self) -> Vec<MissionStatus> {
         std::mem::take(&mut self.news)
     }
 }
 
 /// Journalling.
 impl Missions {
-    pub fn has_changes(&self) -> bool {
+    pub(crate) fn has_changes(&self) -> bool {
         !self.edited.is_empty()
             || !self.ended.is_empty()
             || self.events.has_new()
@@ -459,7 +462,7 @@ impl Missions {
             || self.has_other_untidy
     }
 
-    pub fn take_changes(&mut self) -> Changes {
+    pub(crate) fn take_changes(&mut self) -> Changes {
         let edited = std::mem::take(&mut self.edited);
         Changes {
             open: edited.iter().filter_map(|key| self.open.get(key)).map(MissionRecord::from).collect(),
@@ -471,7 +474,7 @@ impl Missions {
         }
     }
 
-    pub fn snapshot(&self) -> Changes {
+    pub(crate) fn snapshot(&self) -> Changes {
         Changes {
             open: self.submitted().map(MissionRecord::from).collect(),
             tidy: tidy_flags(&self.finished),
@@ -482,7 +485,7 @@ impl Missions {
         }
     }
 
-    pub fn restore_pause(&mut self, paused: bool) {
+    pub(crate) fn restore_pause(&mut self, paused: bool) {
         self.is_paused = paused;
     }
 

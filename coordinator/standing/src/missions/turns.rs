@@ -26,7 +26,7 @@ pub(crate) struct Turns {
 }
 
 impl Turns {
-    pub fn is_default(&self) -> bool {
+    pub(crate) fn is_default(&self) -> bool {
         *self == Turns { last: self.last, ..Turns::default() }
     }
 

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::internal::Turn;
+use lamma_lm::Turn;
 
 use crate::api::Objective;
 
@@ -58,7 +58,7 @@ impl<'a> Unread<'a> {
     }
 
     /// Whether a mission has to wait. `variables` are the state variables that its goal prescribes.
-    pub fn holds(&self, objective: &Objective, variables: &BTreeSet<String>) -> bool {
+    pub(crate) fn holds(&self, objective: &Objective, variables: &BTreeSet<String>) -> bool {
         if !matches!(objective, Objective::Goal(_)) || self.names.is_empty() {
             return self.holds_instructions;
         }

@@ -9,14 +9,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lamma_machine::machine::service::{Activity, ServiceView};
-use lamma_machine::machine::work::WorkKind;
+use lamma_machine::machine::work::Work;
 use lamma_pddl::ast::Condition;
 use lamma_planning::auction::Request;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::proof::culprits::{Examination, Finding};
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::Output;
+use lamma_protocol::{AgentId, Output};
 use lamma_rolling::{Outage, RollingPlan};
 
 use super::hindrances::lasting_hindrance;
@@ -66,7 +65,7 @@ impl Checks {
     }
 
     /// Checks the range of a robot, unless a check runs.
-    pub fn start_for_robot(&mut self, core: &ServiceView, robots: &mut Robots, outbox: &mut Outbox) {
+    pub(crate) fn start_for_robot(&mut self, core: &ServiceView, robots: &mut Robots, outbox: &mut Outbox) {
         if self.running.is_none() && core.view().is_readable() {
             self.running = check_range(core, robots, outbox);
         }
@@ -105,11 +104,11 @@ impl Checks {
         // tells whether the mission needs them.
         request.available.extend(cx.core.roster().halted.iter().map(|agent| agent.index()));
         request.available.sort_unstable();
-        outbox.spawn(CHECK, WorkKind::Examine(Box::new(Examination { request, hindrances })));
+        outbox.spawn(CHECK, Work::Examine(Box::new(Examination { request, hindrances })));
         Some(Subject::Mission { key, generation: cx.generation, suspects })
     }
 
-    pub fn mission_checked(
+    pub(crate) fn mission_checked(
         &mut self,
         cx: &Context,
         missions: &mut Missions,
@@ -178,7 +177,7 @@ impl Checks {
     }
 
     /// Takes the result of a robot's check: the reason why it is stranded, or `None`.
-    pub fn range_checked(&mut self, robots: &mut Robots, stranded: Option<String>) {
+    pub(crate) fn range_checked(&mut self, robots: &mut Robots, stranded: Option<String>) {
         let Some(Subject::Robot(agent)) = self.running.take() else { return };
         robots.ranges.set(agent, stranded);
     }

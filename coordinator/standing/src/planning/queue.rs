@@ -32,7 +32,7 @@ impl<S> Default for Queue<S> {
 impl<S> Queue<S> {
     /// The mission whose turn it is, unless a search runs. A mission that has reserved robots goes first, since they
     /// wait for it.
-    pub fn next(&self, missions: &Missions) -> Option<Key> {
+    pub(crate) fn next(&self, missions: &Missions) -> Option<Key> {
         let waiting =
             missions.unusual_with_chores(|mission| mission.is_being_planned() && self.turn.is_none());
         waiting
@@ -40,7 +40,7 @@ impl<S> Queue<S> {
             .map(|it| it.key)
     }
 
-    pub fn begin(&mut self, key: Key, now: Tick, search: S) -> JobId {
+    pub(crate) fn begin(&mut self, key: Key, now: Tick, search: S) -> JobId {
         let job = JobId(FIRST_SEARCH.0 + self.count);
         self.count += 1;
         self.turn = Some(Turn { job, key, began: now, search });
@@ -49,7 +49,7 @@ impl<S> Queue<S> {
 
     /// Ends a search that is no longer wanted or `is_outdated`, or that has used its budget while another mission waits.
     /// Gives its job.
-    pub fn cut_short(
+    pub(crate) fn cut_short(
         &mut self,
         missions: &mut Missions,
         now: Tick,
@@ -77,7 +77,7 @@ impl<S> Queue<S> {
     }
 
     /// A search has ended. `None` if it had been cut short.
-    pub fn finish(&mut self, job: JobId) -> Option<(Key, S)> {
+    pub(crate) fn finish(&mut self, job: JobId) -> Option<(Key, S)> {
         self.turn.take_if(|turn| turn.job == job).map(|turn| (turn.key, turn.search))
     }
 }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_machine::machine::service::{Activity, ServiceView};
-use lamma_machine::machine::work::WorkKind;
+use lamma_machine::machine::work::Work;
 use lamma_planner::WorldState;
 use lamma_planning::auction::{Planned, Request};
 use lamma_planning::mission::result::OutcomeKind;
@@ -104,12 +104,12 @@ impl Planning {
             candidates,
         };
         let job = self.queue.begin(key, cx.now(), search);
-        outbox.spawn(job, WorkKind::Alone(Box::new(request)));
+        outbox.spawn(job, Work::Alone(Box::new(request)));
     }
 
     /// Takes a search's result. A plan is stored for the dispatcher or the next round. A failure leads to another try
     /// if robots were left out or other missions may have been in the way, and otherwise to `verdicts`.
-    pub fn searched(
+    pub(crate) fn searched(
         &mut self,
         cx: &Context,
         missions: &mut Missions,

@@ -10,7 +10,7 @@ use crate::api::{Alarm, AlarmCause, EventKind};
 
 impl Robots {
     /// Brings the alarms up to date, and gives the events that tell of the changes.
-    pub fn follow_alarms(&mut self, core: &ServiceView) -> Vec<EventKind> {
+    pub(crate) fn follow_alarms(&mut self, core: &ServiceView) -> Vec<EventKind> {
         if core.view().generation().is_some() {
             self.chargers.retain(|step| step.args.iter().all(|object| core.interpreter().has_object(object)));
         }
@@ -47,7 +47,7 @@ impl Robots {
     }
 
     /// Takes the alarms from the journal. Their chargers count as dead until a recharge there succeeds.
-    pub fn restore_alarms(&mut self, alarms: &[Alarm]) {
+    pub(crate) fn restore_alarms(&mut self, alarms: &[Alarm]) {
         self.alarms = alarms.to_vec();
         for alarm in alarms.iter().filter(|alarm| alarm.cause == AlarmCause::Charger) {
             let mut words = alarm.subject.split_whitespace().map(Name::new);

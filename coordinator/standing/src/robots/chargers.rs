@@ -45,7 +45,7 @@ impl Chargers {
     }
 
     /// Any other refill keeps failing. That counts for all robots too.
-    pub fn keeps_failing(&mut self, step: &FailingStep) {
+    pub(crate) fn keeps_failing(&mut self, step: &FailingStep) {
         let health = self.0.entry(FailingStep { actor: None, ..step.clone() }).or_default();
         health.failures = health.failures.max(DEAD_AFTER);
     }
@@ -57,33 +57,33 @@ impl Chargers {
         self.0.insert(step, health);
     }
 
-    pub fn retain(&mut self, exists: impl Fn(&FailingStep) -> bool) {
+    pub(crate) fn retain(&mut self, exists: impl Fn(&FailingStep) -> bool) {
         self.0.retain(|step, _| exists(step));
     }
 
-    pub fn succeeded(&mut self, act: &GroundAct) {
+    pub(crate) fn succeeded(&mut self, act: &GroundAct) {
         self.0.remove(&FailingStep::by_anyone(act));
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// Has each charger tried again at once.
-    pub fn retry_all(&mut self) {
+    pub(crate) fn retry_all(&mut self) {
         self.0.values_mut().for_each(|health| health.is_asked_for = true);
     }
 
-    pub fn leave_to_rounds(&mut self) {
+    pub(crate) fn leave_to_rounds(&mut self) {
         self.0.values_mut().for_each(|health| health.is_dispatched = false);
     }
 
     /// Whether the dispatcher sees to the retries of this step.
-    pub fn is_dispatched(&self, step: &FailingStep) -> bool {
+    pub(crate) fn is_dispatched(&self, step: &FailingStep) -> bool {
         self.0.get(step).is_some_and(|health| health.is_dispatched)
     }
 
-    pub fn dead(&self) -> BTreeSet<FailingStep> {
+    pub(crate) fn dead(&self) -> BTreeSet<FailingStep> {
         self.0
             .iter()
             .filter(|(_, health)| health.failures >= DEAD_AFTER)
@@ -92,7 +92,7 @@ impl Chargers {
     }
 
     /// Who may try each charger now; `None` for nobody. `is_awaited` says whether a mission waits for one.
-    pub fn retries(
+    pub(crate) fn retries(
         &self,
         now: Tick,
         is_awaited: impl Fn(&FailingStep) -> bool,

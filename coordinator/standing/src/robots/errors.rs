@@ -32,20 +32,20 @@ impl Errors {
     }
 
     /// A robot's error is forgotten once the same action has worked for it.
-    pub fn succeeded(&mut self, agent: AgentId, act: &Act) {
+    pub(crate) fn succeeded(&mut self, agent: AgentId, act: &Act) {
         if self.by_robot.get(&agent).is_some_and(|(failed, _)| failed.action == act.action) {
             self.by_robot.remove(&agent);
         }
     }
 
     /// The last error of a step, by whichever robot.
-    pub fn of_step(&self, step: &FailingStep) -> Option<&str> {
+    pub(crate) fn of_step(&self, step: &FailingStep) -> Option<&str> {
         let is_it = |own: &FailingStep| (&own.action, &own.args) == (&step.action, &step.args);
         self.by_step.iter().find(|(own, _)| is_it(own)).map(|(_, error)| error.as_str())
     }
 
     /// Says that a step keeps failing, with its last error.
-    pub fn words_for(&self, failing: &FailingStep) -> String {
+    pub(crate) fn words_for(&self, failing: &FailingStep) -> String {
         let step = Act::new(&failing.action, failing.actor.iter().chain(&failing.args));
         match self.of_step(failing) {
             Some(error) => format!("{step} keeps failing (\"{error}\")"),
@@ -53,7 +53,7 @@ impl Errors {
         }
     }
 
-    pub fn of_robot(&self, agent: AgentId) -> Option<&(Act, String)> {
+    pub(crate) fn of_robot(&self, agent: AgentId) -> Option<&(Act, String)> {
         self.by_robot.get(&agent)
     }
 }

@@ -31,12 +31,12 @@ struct Failing {
 pub(crate) struct Failures(BTreeMap<AgentId, Failing>);
 
 impl Failures {
-    pub fn succeeded(&mut self, agent: AgentId, act: &Act) {
+    pub(crate) fn succeeded(&mut self, agent: AgentId, act: &Act) {
         self.0.get_mut(&agent).and_then(|failing| failing.in_a_row.remove(&act.action));
     }
 
     /// The robot gets work again at once.
-    pub fn pardon(&mut self, agent: AgentId) {
+    pub(crate) fn pardon(&mut self, agent: AgentId) {
         if let Some(failing) = self.0.get_mut(&agent) {
             failing.in_a_row.clear();
             failing.rest = None;
@@ -44,7 +44,7 @@ impl Failures {
     }
 
     /// Whether this failed attempt is seen for the first time.
-    pub fn is_new(&mut self, agent: AgentId, attempt: &str) -> bool {
+    pub(crate) fn is_new(&mut self, agent: AgentId, attempt: &str) -> bool {
         std::mem::replace(&mut self.0.entry(agent).or_default().attempt, attempt.into()) != attempt
     }
 
@@ -64,14 +64,14 @@ impl Failures {
     }
 
     /// Ends the rests that are over, and gives the robots that still rest.
-    pub fn resting(&mut self, now: Tick) -> BTreeSet<AgentId> {
+    pub(crate) fn resting(&mut self, now: Tick) -> BTreeSet<AgentId> {
         for failing in self.0.values_mut() {
             failing.rest.take_if(|(until, _)| *until <= now);
         }
         self.0.iter().filter(|(_, failing)| failing.rest.is_some()).map(|(agent, _)| *agent).collect()
     }
 
-    pub fn rest_reason(&self, agent: AgentId) -> Option<&str> {
+    pub(crate) fn rest_reason(&self, agent: AgentId) -> Option<&str> {
         self.0.get(&agent)?.rest.as_ref().map(|(_, why)| why.as_str())
     }
 }

@@ -45,7 +45,7 @@ pub(super) struct Robots {
 
 impl Robots {
     /// The robot gets work again at once.
-    pub fn pardon(&mut self, agent: AgentId) {
+    pub(crate) fn pardon(&mut self, agent: AgentId) {
         self.leaving.remove(&agent);
         self.failures.pardon(agent);
         self.ceilings.forget(agent);
@@ -53,7 +53,7 @@ impl Robots {
     }
 
     /// The robots that get no steps: those that are paused, or stay for a mission.
-    pub fn halted(&self, roster: &Members, missions: &Missions) -> BTreeSet<AgentId> {
+    pub(crate) fn halted(&self, roster: &Members, missions: &Missions) -> BTreeSet<AgentId> {
         let staying = missions
             .unusual(|it| it.staying().is_some())
             .filter_map(Mission::staying)
@@ -62,7 +62,7 @@ impl Robots {
     }
 
     /// Whether a robot is out that may return by itself.
-    pub fn is_short_handed(&self, roster: &Members) -> bool {
+    pub(crate) fn is_short_handed(&self, roster: &Members) -> bool {
         roster.is_short_handed() || !self.leaving.is_empty()
     }
 }

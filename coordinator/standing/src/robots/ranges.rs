@@ -37,16 +37,16 @@ pub(crate) struct Ranges {
 
 impl Ranges {
     /// The stranded robots, each with the reason.
-    pub fn stranded(&self) -> impl Iterator<Item = (AgentId, &str)> {
+    pub(crate) fn stranded(&self) -> impl Iterator<Item = (AgentId, &str)> {
         let flat = self.flat.iter().filter(|(agent, _)| !self.stranded.contains_key(agent));
         self.stranded.iter().chain(flat).map(|(agent, why)| (*agent, why.as_str()))
     }
 
-    pub fn why_stranded(&self, agent: AgentId) -> Option<&str> {
+    pub(crate) fn why_stranded(&self, agent: AgentId) -> Option<&str> {
         self.stranded.get(&agent).or(self.flat.get(&agent)).map(String::as_str)
     }
 
-    pub fn is_in_range(&self, agent: AgentId) -> bool {
+    pub(crate) fn is_in_range(&self, agent: AgentId) -> bool {
         self.in_range.contains(&agent)
     }
 
@@ -62,7 +62,11 @@ impl Ranges {
     }
 
     /// Takes the flat robots among those that the dispatcher `knows`. Says whether they are other ones than before.
-    pub fn set_flat(&mut self, flat: BTreeMap<AgentId, String>, knows: impl Fn(AgentId) -> bool) -> bool {
+    pub(crate) fn set_flat(
+        &mut self,
+        flat: BTreeMap<AgentId, String>,
+        knows: impl Fn(AgentId) -> bool,
+    ) -> bool {
         let before = std::mem::replace(&mut self.flat, flat);
         for &agent in before.keys().filter(|&&agent| knows(agent)) {
             if !self.flat.contains_key(&agent) {
@@ -82,7 +86,7 @@ impl Ranges {
     }
 
     /// Has all ranges checked again if the dead refills or the rules have changed.
-    pub fn follow_limits(&mut self, dead_refills: BTreeSet<FailingStep>, rules: Vec<String>) {
+    pub(crate) fn follow_limits(&mut self, dead_refills: BTreeSet<FailingStep>, rules: Vec<String>) {
         let limits = (dead_refills, rules);
         if self.limits != limits {
             self.limits = limits;
@@ -90,7 +94,7 @@ impl Ranges {
         }
     }
 
-    pub fn has_moved_robots(&self) -> bool {
+    pub(crate) fn has_moved_robots(&self) -> bool {
         !self.moved.is_empty()
     }
 

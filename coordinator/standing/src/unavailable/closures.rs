@@ -67,7 +67,7 @@ impl Closures {
 
     /// Takes note of what has been observed since the last call. A fact about an object that no longer `exists` closes nothing.
     /// `changes_of` counts the changes among a predicate's facts.
-    pub fn follow(
+    pub(crate) fn follow(
         &mut self,
         facts: &BTreeSet<GroundAtom>,
         disturbances: u64,
@@ -110,16 +110,20 @@ impl Closures {
         }
     }
 
-    pub fn closed(&self) -> impl Iterator<Item = &Literal> {
+    pub(crate) fn closed(&self) -> impl Iterator<Item = &Literal> {
         self.closed.iter()
     }
 
-    pub fn openings(&self) -> u64 {
+    pub(crate) fn openings(&self) -> u64 {
         self.openings
     }
 
     /// A closure in the world's own words. A fact that moves read about two places is a way between them.
-    pub fn words(&self, Literal { atom, holds }: &Literal, is_place: impl Fn(&Name) -> bool) -> String {
+    pub(crate) fn words(
+        &self,
+        Literal { atom, holds }: &Literal,
+        is_place: impl Fn(&Name) -> bool,
+    ) -> String {
         let predicate = &atom.predicate;
         let is_of_moves = self.predicates.get(predicate).is_some_and(|it| it.is_read_by_moves);
         let (mut places, others): (Vec<&Name>, Vec<&Name>) = atom.args.iter().partition(|arg| is_place(arg));
@@ -137,7 +141,7 @@ impl Closures {
         format!("{predicate} {verb}{subject}")
     }
 
-    pub fn stored(&self) -> StoredClosures {
+    pub(crate) fn stored(&self) -> StoredClosures {
         self.closed.iter().map(|literal| (literal.atom.to_string(), literal.holds)).collect()
     }
 

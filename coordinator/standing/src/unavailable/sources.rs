@@ -33,11 +33,11 @@ pub(crate) struct Sources<'a> {
 impl Sources<'_> {
     /// The logical duration beyond which a step of the equipment is long. `None` until an executor's step has been
     /// timed: simulated robots simply wait.
-    pub fn long_step(core: &ServiceView) -> Option<f64> {
+    pub(crate) fn long_step(core: &ServiceView) -> Option<f64> {
         core.tempo().usual().map(|usual| LONG_STEPS * usual.step_us / usual.unit_us)
     }
 
-    pub fn outages(&self) -> BTreeSet<Outage> {
+    pub(crate) fn outages(&self) -> BTreeSet<Outage> {
         let core = self.core;
         let mut outages = BTreeSet::new();
         let in_doubt = core.view().status().attempts.iter().filter(|attempt| attempt.doubt.is_some());
@@ -108,7 +108,7 @@ impl Sources<'_> {
         steps
     }
 
-    pub fn words(&self, outage: &Outage) -> String {
+    pub(crate) fn words(&self, outage: &Outage) -> String {
         let (core, roster) = (self.core, self.core.roster());
         let step = |act: &GroundAct| core.team().describe(&Act::new(&act.action, &act.args));
         match outage {

@@ -42,7 +42,7 @@ impl Streaks {
         if fails_for_all { std::mem::take(acts) } else { Vec::new() }
     }
 
-    pub fn succeeded(&mut self, act: &Act) {
+    pub(crate) fn succeeded(&mut self, act: &Act) {
         if !self.0.is_empty() {
             self.0.remove(&FailingStep::by_anyone(&ground_act(act)));
         }

@@ -45,7 +45,7 @@ fn is_suspect(outage: &Outage) -> bool {
 
 impl Unavailable {
     /// Takes what is unavailable now. `words` is asked only for what is new.
-    pub fn update(&mut self, found: BTreeSet<Outage>, now: Tick, words: impl Fn(&Outage) -> String) {
+    pub(crate) fn update(&mut self, found: BTreeSet<Outage>, now: Tick, words: impl Fn(&Outage) -> String) {
         if self.entries.keys().eq(&found) {
             return;
         }
@@ -63,7 +63,7 @@ impl Unavailable {
 
     /// Gives an outage other words, if it is listed and its cause has changed. That counts as a repair, so that the missions
     /// which wait for it are checked again, and get the new reason.
-    pub fn reword(&mut self, outage: &Outage, words: impl FnOnce(&Outage) -> String) {
+    pub(crate) fn reword(&mut self, outage: &Outage, words: impl FnOnce(&Outage) -> String) {
         if let Some(entry) = self.entries.get_mut(outage) {
             let before = std::mem::replace(&mut entry.words, words(outage));
             self.has_repair |= before != entry.words;
@@ -75,7 +75,7 @@ impl Unavailable {
     }
 
     /// Whether a fault has ended since the last call.
-    pub fn take_repair(&mut self) -> bool {
+    pub(crate) fn take_repair(&mut self) -> bool {
         std::mem::take(&mut self.has_repair)
     }
 
@@ -86,35 +86,35 @@ impl Unavailable {
     }
 
     /// What no new step may use.
-    pub fn in_force(&self) -> impl Iterator<Item = &Outage> {
+    pub(crate) fn in_force(&self) -> impl Iterator<Item = &Outage> {
         let is_on_trial =
             |outage: &Outage| self.trial.as_ref().is_some_and(|trial| trial.steps.contains(outage));
         self.entries.keys().filter(move |outage| !is_on_trial(outage))
     }
 
     /// What may be the cause if a search finds no plan, beside the robots that are lost.
-    pub fn suspects(&self) -> impl Iterator<Item = &Outage> {
+    pub(crate) fn suspects(&self) -> impl Iterator<Item = &Outage> {
         self.in_force().filter(|outage| is_suspect(outage))
     }
 
     /// The same for one mission. Another's trial clears no step: it may have begun after the search, and may fail.
-    pub fn suspects_of(&self, mission: u64) -> impl Iterator<Item = &Outage> {
+    pub(crate) fn suspects_of(&self, mission: u64) -> impl Iterator<Item = &Outage> {
         let tried = self.tried_by(mission);
         self.entries.keys().filter(move |outage| is_suspect(outage) && !tried.contains(outage))
     }
 
     /// The failing steps that this mission has on trial.
-    pub fn tried_by(&self, mission: u64) -> &[Outage] {
+    pub(crate) fn tried_by(&self, mission: u64) -> &[Outage] {
         self.trial.as_ref().filter(|trial| trial.mission == mission).map_or(&[], |trial| &trial.steps)
     }
 
     /// The open steps that hang or are in doubt.
-    pub fn stuck_steps(&self) -> impl Iterator<Item = &GroundAct> {
+    pub(crate) fn stuck_steps(&self) -> impl Iterator<Item = &GroundAct> {
         self.entries.keys().filter_map(Outage::stuck_step)
     }
 
     /// The steps that keep failing, each with when it was last tried.
-    pub fn failing_steps(&self) -> impl Iterator<Item = (&FailingStep, Tick)> {
+    pub(crate) fn failing_steps(&self) -> impl Iterator<Item = (&FailingStep, Tick)> {
         self.entries.iter().filter_map(|(outage, entry)| match outage {
             Outage::Failing(step) => Some((step, entry.since)),
             _ => None,
@@ -122,19 +122,19 @@ impl Unavailable {
     }
 
     /// The chargers that keep failing.
-    pub fn dead_chargers(&self) -> Vec<Outage> {
+    pub(crate) fn dead_chargers(&self) -> Vec<Outage> {
         self.entries.keys().filter(|outage| matches!(outage, Outage::Charger(_))).cloned().collect()
     }
 
-    pub fn since(&self, outage: &Outage) -> Option<Tick> {
+    pub(crate) fn since(&self, outage: &Outage) -> Option<Tick> {
         Some(self.entries.get(outage)?.since)
     }
 
-    pub fn trials(&self, outage: &Outage) -> u32 {
+    pub(crate) fn trials(&self, outage: &Outage) -> u32 {
         self.entries.get(outage).map_or(0, |entry| entry.trials)
     }
 
-    pub fn describe(&self, outages: &[Outage]) -> String {
+    pub(crate) fn describe(&self, outages: &[Outage]) -> String {
         // Both directions of a lane have the same words.
         let all =
             BTreeSet::from_iter(outages.iter().filter_map(|it| Some(self.entries.get(it)?.words.as_str())));
@@ -145,17 +145,17 @@ impl Unavailable {
         }
     }
 
-    pub fn mission_on_trial(&self) -> Option<u64> {
+    pub(crate) fn mission_on_trial(&self) -> Option<u64> {
         self.trial.as_ref().map(|trial| trial.mission)
     }
 
-    pub fn begin_trial(&mut self, mission: u64, steps: Vec<Outage>) {
+    pub(crate) fn begin_trial(&mut self, mission: u64, steps: Vec<Outage>) {
         self.trial = Some(Trial { mission, steps });
         self.revision += 1;
     }
 
     /// Puts the steps on trial back into force.
-    pub fn end_trial(&mut self, now: Tick) {
+    pub(crate) fn end_trial(&mut self, now: Tick) {
         let Some(trial) = self.trial.take() else { return };
         for step in trial.steps {
             self.entries.entry(step).and_modify(|entry| {
@@ -167,13 +167,13 @@ impl Unavailable {
     }
 
     /// The mission for whose sake a step may be tried again, if it is on trial.
-    pub fn mission_trying(&self, act: &GroundAct) -> Option<u64> {
+    pub(crate) fn mission_trying(&self, act: &GroundAct) -> Option<u64> {
         let is_it =
             |outage: &Outage| matches!(outage, Outage::Failing(step) if step.is_but_for_the_actor(act));
         self.trial.as_ref().filter(|trial| trial.steps.iter().any(is_it)).map(|trial| trial.mission)
     }
 
-    pub fn note_failure(&mut self, act: &GroundAct, now: Tick) {
+    pub(crate) fn note_failure(&mut self, act: &GroundAct, now: Tick) {
         if self.mission_trying(act).is_some() {
             self.end_trial(now);
         }

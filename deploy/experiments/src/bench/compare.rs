@@ -31,7 +31,7 @@ impl<'a> Pair<'a> {
     }
 
     /// Compares two named methods, given each one's success and goal share by case. None without a common case.
-    pub fn of_scores<K: Ord>(
+    pub(crate) fn of_scores<K: Ord>(
         (first, a): (&'a str, &BTreeMap<K, (bool, f64)>),
         (other, b): (&'a str, &BTreeMap<K, (bool, f64)>),
     ) -> Option<Pair<'a>> {

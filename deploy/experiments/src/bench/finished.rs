@@ -1,11 +1,11 @@
 //! What came of one task of a suite.
 
-use lamma_coordinator::result::{Deviation, OutcomeKind, RunResult};
+use lamma_planning::mission::result::{Deviation, OutcomeKind, RunResult};
 use lamma_team::run::account::Account;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::bench::compat::Compat;
+use crate::bench::evaluator::Compat;
 use crate::engine::deviations::{RunRecord, in_json};
 use crate::engine::method::{Repeatable, figures_of, is_logical};
 
@@ -24,7 +24,6 @@ pub struct Finished {
     pub compat: Option<Compat>,
 }
 
-#[doc(hidden)]
 impl RunRecord for Finished {
     fn deviations(&self) -> Vec<Deviation> {
         in_json(&self.json)

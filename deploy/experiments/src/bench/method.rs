@@ -1,8 +1,5 @@
 //! The values of `--method` and `--without` of `lamma bench`: the methods, and the modules that an ablation can leave
 //! out.
-//!
-//! The command uses `Switch` and `Switches`. `Module` and `Without` are their released forms, which cannot leave out
-//! the robots' domains.
 
 use std::collections::BTreeSet;
 use std::str::FromStr;
@@ -19,7 +16,6 @@ pub enum MethodKind {
 }
 
 /// What an ablation can leave out: the four of the paper's table, and the division into sub-tasks.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Switch {
     /// Precondition Identifier: the model is told what things afford, what holds and what actions need.
@@ -40,7 +36,7 @@ impl Switch {
         [Switch::Preconditions, Switch::Validator, Switch::Generator, Switch::Domains, Switch::Subtasks];
 
     /// `P`
-    pub fn letter(self) -> char {
+    pub(crate) fn letter(self) -> char {
         match self {
             Switch::Preconditions => 'P',
             Switch::Validator => 'V',
@@ -52,7 +48,6 @@ impl Switch {
 }
 
 /// What one row of the ablation leaves out, such as `P` or `PV`.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Switches(pub BTreeSet<Switch>);
 
@@ -77,56 +72,5 @@ impl FromStr for Switches {
         } else {
             Ok(Switches(switches))
         }
-    }
-}
-
-/// A module of LaMMA-P that a `Variant` can leave out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Module {
-    /// Precondition identifier: what things afford, what holds and what actions need is told to the model.
-    Preconditions,
-    /// PDDL validator: what the model answers is checked, and sent back if it cannot be used.
-    Validator,
-    /// Problem generator: each robot's planner gets a PDDL problem.
-    Generator,
-    /// Decomposition into sub-tasks that may be done side by side. Its letter is `S`: the paper's `D` is the robots' domains.
-    Decomposition,
-}
-
-/// All, in the order of the table.
-pub const MODULES: [Module; 4] =
-    [Module::Preconditions, Module::Validator, Module::Generator, Module::Decomposition];
-
-impl Module {
-    pub(crate) fn switch(self) -> Switch {
-        match self {
-            Module::Preconditions => Switch::Preconditions,
-            Module::Validator => Switch::Validator,
-            Module::Generator => Switch::Generator,
-            Module::Decomposition => Switch::Subtasks,
-        }
-    }
-
-    /// `P`
-    pub fn letter(self) -> char {
-        self.switch().letter()
-    }
-
-    /// Whether leaving it out changes only what a chat model is told and asked for.
-    pub fn needs_a_model(self) -> bool {
-        self != Module::Decomposition
-    }
-}
-
-/// The modules that are left out together, such as `P` or `PV`. Both `S` and the released `D` read as the decomposition.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Without(pub Vec<Module>);
-
-impl FromStr for Without {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let Switches(switches) = text.replace(['D', 'd'], "S").parse()?;
-        Ok(Without(MODULES.into_iter().filter(|module| switches.contains(&module.switch())).collect()))
     }
 }

@@ -5,7 +5,7 @@ pub mod batch;
 pub mod codmap;
 mod common_reference;
 pub mod compare;
-pub mod compat;
+pub mod evaluator;
 pub mod finished;
 mod intervals;
 pub mod method;

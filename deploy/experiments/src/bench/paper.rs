@@ -36,13 +36,11 @@ pub fn tables(all: &[Results]) -> Vec<Table> {
 }
 
 /// The deviations of each of the results.
-#[doc(hidden)]
 pub fn deviations(all: &[Results]) -> DeviationCounts {
     DeviationCounts::of(all.iter().flat_map(|one| one.tasks().map(|task| (&one.name, in_json(task)))))
 }
 
 /// The `table` of each of the results, with one reference for each task.
-#[doc(hidden)]
 pub fn comparable_tables(all: &[Results]) -> Vec<Value> {
     common_reference::tables(all)
 }
@@ -81,7 +79,7 @@ fn is_comparison_of_methods(all: &[Results]) -> bool {
 
 fn lacks(results: &Results, switch: Switch) -> bool {
     let letters = results.method().split_once("-without-").map_or("", |(_, letters)| letters);
-    // Earlier releases called the decomposition D.
+    // Results without `module_letters` call the decomposition D.
     let is_earlier = results.value["model"]["module_letters"].is_null();
     if is_earlier {
         letters.replace('D', "S").contains(switch.letter())

@@ -65,7 +65,7 @@ const PUBLISHED: [Published; 6] = [
 ];
 
 /// The categories of the paper.
-pub const CATEGORIES: [&str; 3] = ["compound", "complex", "vague"];
+pub(crate) const CATEGORIES: [&str; 3] = ["compound", "complex", "vague"];
 
 /// The rows as text, each with what it was measured on.
 pub fn text() -> String {

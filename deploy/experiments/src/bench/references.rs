@@ -9,10 +9,10 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::bound::JointTask;
 use lamma_domains::records::records;
 use lamma_domains::tasks::{Reference, Task, read_one};
 use lamma_planner::{MakespanLimits, Outcome, SearchOptions};
+use lamma_planning::proof::bound::JointTask;
 use lamma_team::error::Failure;
 
 use crate::bench::suite::read_text;
@@ -64,7 +64,7 @@ fn reference(task: &Task) -> Result<Reference, String> {
         return Err("the task uses travel times, but reference schedules are computed in unit steps".into());
     }
     let (world, goal) = task.world(0).map_err(|e| e.to_string())?;
-    let team = lamma_coordinator::house::team(&world);
+    let team = lamma_machine::household::team::team(&world);
     let available: Vec<usize> = (0..team.members.len()).collect();
     let facts = world.facts().cloned().collect();
     let joint = JointTask::new(&team, &available, &facts, &goal.condition())?;

@@ -107,7 +107,7 @@ impl Results {
     }
 
     /// The name of the language model, followed by the options that change what the figures mean.
-    pub fn reader(&self) -> String {
+    pub(crate) fn reader(&self) -> String {
         let model = self.value["model"]["name"].as_str().unwrap_or("built-in model");
         let options = self.value["options"].as_array().into_iter().flatten().filter_map(Value::as_str);
         let partial = (self.value["partial"] == true).then_some("(PARTIAL)");
@@ -120,7 +120,7 @@ impl Results {
     }
 
     /// Each task by its id: whether it was a success, and its share of the goal.
-    pub fn scores(&self) -> BTreeMap<&str, (bool, f64)> {
+    pub(crate) fn scores(&self) -> BTreeMap<&str, (bool, f64)> {
         let metric = |task: &Value, name: &str| task["metrics"][name].as_f64().unwrap_or_default();
         self.tasks()
             .filter_map(|task| Some((task["id"].as_str()?, (metric(task, "sr") >= 1.0, metric(task, "gcr")))))

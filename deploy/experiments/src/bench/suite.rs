@@ -10,7 +10,7 @@ use lamma_domains::{generate, scene, tasks};
 use lamma_team::error::Failure;
 use serde::Serialize;
 
-use crate::bench::compat::truth_of;
+use crate::bench::evaluator::truth_of;
 
 /// A suite.
 pub struct Suite {
@@ -85,7 +85,7 @@ impl Entry {
 }
 
 /// The text of a file that people bring.
-pub fn read_text(path: &Path) -> Result<String, Failure> {
+pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
     let bytes = std::fs::read(path).map_err(|e| Failure::unreadable(path, &e))?;
     decode(&bytes).map_err(|what| Failure::bad_input(format!("{}: {what}", path.display())))
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use serde_json::{Value, json};
 
 use crate::bench::finished::Finished;
@@ -97,7 +97,6 @@ impl Row {
     }
 
     /// The row of runs with `--hide`, which are measured against full knowledge instead of a lower bound.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_hidden_state(self) -> Row {
         Row { is_hidden: true, ratio: None, proved: None, ..self }
@@ -119,7 +118,7 @@ impl Row {
     }
 
     /// One line per task, for spreadsheets.
-    pub fn csv(suite: &Suite, finished: &[Finished]) -> String {
+    pub(crate) fn csv(suite: &Suite, finished: &[Finished]) -> String {
         let row = |f: &Finished| {
             let (entry, m, plan) = (&suite.entries[f.index], &f.result.metrics, &f.result.plan);
             json!([
@@ -216,7 +215,6 @@ pub fn text(name: &str, rows: &[Row]) -> String {
 }
 
 /// What RU and Eff were measured against.
-#[doc(hidden)]
 pub fn references_line(suite: &Suite, travel: bool) -> String {
     if travel {
         return "RU and Eff: relative to the run's own first plan, if that plan was proved shortest or the run \
@@ -234,11 +232,6 @@ pub fn references_line(suite: &Suite, travel: bool) -> String {
          shortest or the run had to replan",
         known().count()
     )
-}
-
-/// What RU and Eff were measured against. The number is ignored: the line counts all tasks of the suite.
-pub fn references(suite: &Suite, _: usize, travel: bool) -> String {
-    references_line(suite, travel)
 }
 
 /// A line with the time until the first step (median and 95th percentile) and the sum of the makespans.

@@ -1,20 +1,16 @@
 //! Turns `--method` and `--without` of `lamma bench` into the settings of a run, for the baselines and the paper's
 //! ablation.
-//!
-//! The command uses `Configuration`. `Variant` is its released form.
 
 use std::fmt;
 
-use lamma_coordinator::{Method, Steps};
 use lamma_lm::Wording;
-use lamma_team::run::spec::Allocator;
-use lamma_team::run::spec::RunSpec;
+use lamma_planning::mission::method::{Method, Steps};
+use lamma_team::run::spec::{Allocator, RunSpec};
 
 use crate::bench::method::Switch::{Domains, Generator, Preconditions, Subtasks, Validator};
-use crate::bench::method::{MethodKind, Module, Switch, Switches};
+use crate::bench::method::{MethodKind, Switch, Switches};
 
 /// A method, and what it goes without: one row of a table.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Configuration {
     /// Which method.
@@ -84,53 +80,9 @@ impl Configuration {
     }
 }
 
-/// A way to run a suite. It cannot leave out the robots' domains.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Variant {
-    /// Which method.
-    pub method: MethodKind,
-    /// Without what.
-    pub without: Vec<Module>,
-}
-
-impl fmt::Display for Variant {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.configuration())
-    }
-}
-
-impl Variant {
-    fn configuration(&self) -> Configuration {
-        let without = self.without.iter().map(|module| module.switch());
-        Configuration { method: self.method, without: Switches(without.collect()) }
-    }
-
-    /// Whether it needs a chat model.
-    pub fn needs_a_model(&self) -> bool {
-        self.configuration().needs_a_model()
-    }
-
-    /// Whether a module is left out.
-    pub fn lacks(&self, module: Module) -> bool {
-        self.without.contains(&module)
-    }
-
-    /// Sets the run's method, and the modules that it leaves out.
-    pub fn apply(&self, spec: &mut RunSpec) {
-        self.configuration().apply(spec);
-    }
-}
-
-impl Default for Variant {
-    fn default() -> Self {
-        Variant { method: MethodKind::LammaP, without: Vec::new() }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bench::method::Without;
 
     #[test]
     fn modules_are_read_by_their_letters() {
@@ -140,12 +92,5 @@ mod tests {
         for wrong in ["", "X", "P V"] {
             assert!(wrong.parse::<Switches>().is_err(), "{wrong}");
         }
-    }
-
-    #[test]
-    fn the_released_decomposition_is_named_by_its_new_letter() {
-        let Without(without) = "dP".parse().unwrap();
-        assert_eq!(without, [Module::Preconditions, Module::Decomposition]);
-        assert_eq!(Variant { method: MethodKind::LammaP, without }.to_string(), "lamma-p-without-PS");
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_coordinator::result::{Deviation, DeviationCode};
+use lamma_planning::mission::result::{Deviation, DeviationCode};
 use lamma_team::text::plain;
 use serde_json::{Value, json};
 

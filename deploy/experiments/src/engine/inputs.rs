@@ -28,7 +28,7 @@ pub fn is_secret(path: &Path) -> bool {
         .is_some_and(|ending| SECRET_ENDINGS.iter().any(|secret| ending.eq_ignore_ascii_case(secret)))
 }
 
-/// Whether the folder holds a study's results. Those of 0.1.6 have no lock file.
+/// Whether the folder holds a study's results. It need not have a lock file.
 fn has_results(folder: &Path) -> bool {
     let has = |name: &str| folder.join(name).exists();
     has(STUDY_LOCK) || has("study.toml") && (has("progress.jsonl") || has("shards"))
@@ -89,7 +89,7 @@ impl Inputs {
     }
 
     /// Adds the files of a world, and nothing else that lies in its folder.
-    pub fn add_world(&mut self, source: &Path, copy: &Path) -> Result<(), Failure> {
+    pub(crate) fn add_world(&mut self, source: &Path, copy: &Path) -> Result<(), Failure> {
         let is_read = |name: &str| {
             let name = name.to_ascii_lowercase();
             name.ends_with(".pddl") || name == "world.toml" || name == "robots"
@@ -129,7 +129,7 @@ impl Inputs {
     }
 
     /// Leaves out the files for whose copy and source `is_withheld` holds, and gives the copies' paths.
-    pub fn withhold(&mut self, is_withheld: impl Fn(&Path, &Path) -> bool) -> Vec<PathBuf> {
+    pub(crate) fn withhold(&mut self, is_withheld: impl Fn(&Path, &Path) -> bool) -> Vec<PathBuf> {
         let withheld: BTreeMap<_, _>;
         (withheld, self.sources) = std::mem::take(&mut self.sources)
             .into_iter()
@@ -139,7 +139,7 @@ impl Inputs {
         copies
     }
 
-    /// The files whose copies are at or below these paths. 0.1.6 also copied those that are withheld.
+    /// The files whose copies are at or below these paths. A stored folder may also have copies of those that are withheld.
     pub fn part(&self, roots: &[PathBuf], with_withheld: bool) -> Inputs {
         let all = self.sources.iter().chain(self.withheld.iter().filter(|_| with_withheld));
         let below = all.filter(|(copy, _)| roots.iter().any(|root| copy.starts_with(root)));
@@ -150,14 +150,14 @@ impl Inputs {
     }
 
     /// All files but those with these copies.
-    pub fn except(&self, copies: &[PathBuf]) -> Inputs {
+    pub(crate) fn except(&self, copies: &[PathBuf]) -> Inputs {
         let mut sources = self.sources.clone();
         sources.retain(|copy, _| !copies.contains(copy));
         Inputs { sources, ..Inputs::default() }
     }
 
     /// A hash of the names and the contents.
-    pub fn fingerprint(&self) -> Result<u64, Failure> {
+    pub(crate) fn fingerprint(&self) -> Result<u64, Failure> {
         let mut hash = 0;
         for (copy, source) in self.files() {
             let content = fs::read(source).map_err(|e| Failure::unreadable(source, &e))?;
@@ -167,7 +167,7 @@ impl Inputs {
     }
 
     /// Copies the files into a folder. Several processes may do so at once.
-    pub fn copy_to(&self, folder: &Path) -> Result<(), Failure> {
+    pub(crate) fn copy_to(&self, folder: &Path) -> Result<(), Failure> {
         for (name, source) in self.files() {
             let copy = folder.join(name);
             let unreadable = |e| Failure::unreadable(source, &e);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_bus::process::cpu_time;
-use lamma_coordinator::result::{FullResult, OutcomeKind, RunResult};
+use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_protocol::Node;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -67,12 +67,12 @@ pub fn measured(
 }
 
 /// The result of a run, also of one that could not be started or not be ended in order.
-pub fn result_of(launched: Result<Launched, Failure>) -> FullResult {
+pub fn result_of(launched: Result<Launched, Failure>) -> RunResult {
     match launched {
         Ok(launched) => launched.result,
         Err(failure) => {
-            let mut result = FullResult::from(RunResult::unfinished(OutcomeKind::Error, &failure.text));
-            result.details.deviations = failure.deviations();
+            let mut result = RunResult::unfinished(OutcomeKind::Error, &failure.text);
+            result.deviations = failure.deviations.clone();
             result
         }
     }
@@ -80,7 +80,7 @@ pub fn result_of(launched: Result<Launched, Failure>) -> FullResult {
 
 /// The spec in which nothing stands in for a chat model, unless its failure is the injected fault.
 fn without_stand_in(mut spec: RunSpec) -> Result<RunSpec, Failure> {
-    let is_injected = spec.injected()?.iter().any(|fault| matches!(fault, Fault::Model(_)));
+    let is_injected = spec.inject.iter().any(|fault| matches!(fault, Fault::Model(_)));
     spec.lm.alone |= !is_injected && !spec.options.falls_back;
     Ok(spec)
 }

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use lamma_coordinator::internal::OwnMethods;
-use lamma_coordinator::result::{Deviation, DeviationCode};
+use lamma_planning::mission::result::{Deviation, DeviationCode};
+use lamma_planning::plan::own_methods::OwnMethods;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::output::checksum;
@@ -31,7 +31,11 @@ const MOST_HASHED_BYTES: u64 = 16 << 20;
 
 /// Text that changes with the files and the environment variables of a run's method.
 pub fn method_identity(spec: &RunSpec) -> String {
-    identity_of_parts(&spec.options.own_methods, &spec.lm.spec, &[&spec.lm.lexicon, &spec.lm.prompts])
+    identity_of_parts(
+        &spec.options.coordinator.own_methods,
+        &spec.lm.spec,
+        &[&spec.lm.lexicon, &spec.lm.prompts],
+    )
 }
 
 /// As [`method_identity`], from the user's programs, the value of `--lm`, and further files or folders.
@@ -123,7 +127,7 @@ fn module_files(folder: &Path, module: &str) -> [PathBuf; 3] {
 /// Whether the run has a program of the user's, and can be made again without moving robots or asking a chat model.
 pub fn is_worth_repeating(spec: &RunSpec) -> bool {
     let is_real = !spec.executors.is_empty() || spec.executors.has_equipment();
-    !spec.options.own_methods.is_empty() && !is_real && spec.lm.is_built_in()
+    !spec.options.coordinator.own_methods.is_empty() && !is_real && spec.lm.is_built_in()
 }
 
 /// A result that the same method gives again.

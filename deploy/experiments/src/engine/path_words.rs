@@ -90,7 +90,7 @@ fn escaped(text: &str, quote: char) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::shell_word;
+    use lamma_protocol::shell_word;
 
     use super::*;
 

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
-use lamma_coordinator::result::Deviation;
+use lamma_planning::mission::result::Deviation;
 use lamma_team::error::Failure;
 use lamma_team::team::supervise::Interrupts;
 use lamma_team::text::plain;
@@ -136,7 +136,7 @@ impl Stage<'_> {
             }
             let cause = match &finished {
                 Ok(finished) => disturbance(finished),
-                Err(failure) => failure.deviations().into_iter().find(Deviation::is_external),
+                Err(failure) => failure.deviations.clone().into_iter().find(Deviation::is_external),
             };
             let Some(cause) = cause else {
                 let finished = finished?;
@@ -151,7 +151,7 @@ impl Stage<'_> {
     }
 
     /// As [`Stage::run`]. A piece that still has a `disturbance` in its last attempt is in the batch, but not in the log.
-    pub fn run_until_undisturbed<T: Send + Serialize + DeserializeOwned>(
+    pub(crate) fn run_until_undisturbed<T: Send + Serialize + DeserializeOwned>(
         &self,
         pieces: Vec<usize>,
         work: &Work<'_, T>,

@@ -70,17 +70,17 @@ pub struct Measure {
 
 impl Measure {
     /// 1 for a run that completed its mission, and else 0. Every table has this column.
-    pub const COMPLETED: Measure = Measure::of_all("completed");
+    pub(crate) const COMPLETED: Measure = Measure::of_all("completed");
 
-    pub const fn of_all(key: &'static str) -> Measure {
+    pub(crate) const fn of_all(key: &'static str) -> Measure {
         Measure { key, scope: Scope::AllRuns, unit: Unit::Case }
     }
 
-    pub const fn of_completed(key: &'static str) -> Measure {
+    pub(crate) const fn of_completed(key: &'static str) -> Measure {
         Measure { key, scope: Scope::CompletedRuns, unit: Unit::Case }
     }
 
-    pub const fn per(self, unit: Unit) -> Measure {
+    pub(crate) const fn per(self, unit: Unit) -> Measure {
         Measure { unit, ..self }
     }
 }
@@ -106,7 +106,7 @@ pub struct Row<'a> {
 
 impl<'a> Row<'a> {
     /// Null for a column that the table lacks.
-    pub fn get(self, column: &str) -> &'a Value {
+    pub(crate) fn get(self, column: &str) -> &'a Value {
         self.columns.iter().position(|name| *name == column).map_or(&Value::Null, |at| &self.values[at])
     }
 }
@@ -135,7 +135,11 @@ impl RunTable {
     }
 
     /// Adds a run that is no result. It has a line in the file, and no part in anything else.
-    pub fn push_disturbed(&mut self, run: Run, fields: impl IntoIterator<Item = (&'static str, Value)>) {
+    pub(crate) fn push_disturbed(
+        &mut self,
+        run: Run,
+        fields: impl IntoIterator<Item = (&'static str, Value)>,
+    ) {
         self.push_line(run, fields, Value::Null);
     }
 
@@ -165,7 +169,7 @@ impl RunTable {
         (0..self.rows.len()).map(|index| self.row(index)).filter(is_result)
     }
 
-    pub fn rows_in(&self, cell: &[usize]) -> impl Iterator<Item = Row<'_>> + use<'_> {
+    pub(crate) fn rows_in(&self, cell: &[usize]) -> impl Iterator<Item = Row<'_>> + use<'_> {
         self.by_cell.get(cell).into_iter().flatten().map(|index| self.row(*index))
     }
 
@@ -235,7 +239,7 @@ impl RunTable {
         let mut columns = Vec::from_iter(
             ["seed"].into_iter().chain(dimensions).chain(self.columns.iter().copied()).chain(["case"]),
         );
-        // `completed` and `case` keep their released positions, before the deviations and all later columns.
+        // `completed` and `case` keep their positions, before the deviations and all later columns.
         let later = self.columns.iter().position(|name| *name == DEVIATIONS);
         let later = later.map_or(columns.len().saturating_sub(2), |at| 1 + self.dimensions.len() + at);
         columns[later..].rotate_right(2);

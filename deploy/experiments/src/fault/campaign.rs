@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::path::Path;
 
-use lamma_coordinator::Recovery;
+use lamma_machine::machine::Recovery;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::sweep::{MOST_LINES, lists};
@@ -183,14 +183,7 @@ impl Expect {
 }
 
 impl Campaign {
-    /// Reads a file; errors show the line.
-    pub fn read(path: &Path, resolve: Resolve) -> Result<Program, Failure> {
-        let (campaign, arms) = Campaign::load(path)?;
-        campaign.program(arms, resolve)
-    }
-
     /// The campaign in a file, and its faults with the lists expanded.
-    #[doc(hidden)]
     pub fn load(path: &Path) -> Result<(Campaign, Vec<Vec<String>>), Failure> {
         let text = std::fs::read_to_string(path).map_err(|e| Failure::unreadable(path, &e))?;
         let text = text.trim_start_matches('\u{feff}');
@@ -248,7 +241,7 @@ impl Campaign {
         let Tasks { subjects, bus, unread } = resolve(self)?;
         let mut policies = self.recovery.clone();
         if policies.is_empty() {
-            policies.extend(subjects.first().map(|subject| subject.spec.options.recovery));
+            policies.extend(subjects.first().map(|subject| subject.spec.options.coordinator.recovery));
         }
         once_each("seeds", &mut seeds, |seed| *seed);
         once_each("faults", &mut arms, Clone::clone);

@@ -4,12 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lamma_coordinator::result::Deviation;
+use lamma_planning::mission::result::Deviation;
 use lamma_team::error::Failure;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::judge::Score;
+use super::stored::older_rules;
 use super::summary::{Totals, spread};
 use crate::bench::compare::{Pair, pairs};
 use crate::bench::suite::read_text;
@@ -66,6 +67,9 @@ impl Contender {
         let Some(results) = read_json(&file).filter(|results| results["cases"].is_array()) else {
             return Ok(None);
         };
+        if let Some(notice) = older_rules(&results) {
+            eprintln!("note: {}: {notice}", path.display());
+        }
         let mut all = Contender::all(&results, &path.display().to_string())?;
         let timings = read_json(&file.with_file_name("timings.json")).unwrap_or_default();
         let outage = |run: &Value| Some((run["run"].as_u64()?, run["outage_ms"].as_f64()?));
@@ -132,7 +136,6 @@ fn common(all: &[Contender]) -> impl Iterator<Item = (&Key, &StoredRun)> {
 }
 
 /// A warning if the contenders have not all met the same cases. Without a common case, nothing can be compared.
-#[doc(hidden)]
 pub fn check_common_cases(all: &[Contender]) -> Result<Option<String>, Failure> {
     let (common, most) = (common(all).count(), all.iter().map(|one| one.runs.len()).max().unwrap_or(0));
     let remedy = "the values of `any` and `random` are sampled \
@@ -177,7 +180,6 @@ pub fn scores(all: &[Contender]) -> Table {
 }
 
 /// The table of each contender's outages on the common cases. None if no contender has an outage.
-#[doc(hidden)]
 pub fn outages(all: &[Contender]) -> Option<Table> {
     let of = |one: &Contender| Vec::from_iter(common(all).filter_map(|(key, _)| one.runs[key].outage_ms));
     all.iter().any(|one| !of(one).is_empty()).then(|| Table {
@@ -189,7 +191,6 @@ pub fn outages(all: &[Contender]) -> Option<Table> {
 }
 
 /// Each contender's deviations on the common cases.
-#[doc(hidden)]
 pub fn deviations(all: &[Contender]) -> DeviationCounts {
     DeviationCounts::of(
         common(all)

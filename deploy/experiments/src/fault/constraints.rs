@@ -2,14 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use lamma_coordinator::Understanding;
 use lamma_pddl::ast::Condition;
-use lamma_pddl::internal::{Constraint, Formula, Tracked};
-use lamma_planner::internal::{Breach, Monitors, PROBLEM, Snapshot};
+use lamma_pddl::{Constraint, Formula, Tracked};
 use lamma_planner::interpreter::{Change, InterpretError};
-use lamma_planner::{GroundCondition, Interpreter, WorldState};
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::Applied;
+use lamma_planner::{Breach, GroundCondition, Interpreter, Monitors, PROBLEM, Snapshot, WorldState};
+use lamma_planning::mission::understand::MissionSpec;
+use lamma_protocol::record::{Applied, Entry};
 
 /// As in the coordinator: the thousandths between dependent steps make no run late.
 pub const TOLERANCE: f64 = 0.05;
@@ -51,7 +49,7 @@ pub struct Watch {
 impl Watch {
     /// In the first state.
     pub fn new(
-        mission: &Understanding,
+        mission: &MissionSpec,
         constraints: &[Formula],
         is_temporal: bool,
         first: Snapshot<'_>,
@@ -120,7 +118,7 @@ impl Watch {
     }
 
     /// The goals of all deadlines, the problem's too, that the run has missed if it ends here.
-    pub fn overdue(&self, interpreter: &Interpreter) -> Vec<Condition> {
+    pub(crate) fn overdue(&self, interpreter: &Interpreter) -> Vec<Condition> {
         let last = Snapshot { interpreter, state: &self.last, time: self.time };
         let breaches = self.monitors.violations().chain(self.monitors.unmet(last));
         let of_problem = breaches.filter_map(|breach| match breach.constraint {
@@ -131,7 +129,7 @@ impl Watch {
     }
 
     /// What is left once the last state has become this one, by the ends of running steps and by what lost robots release.
-    pub fn obligations(&self, interpreter: &Interpreter, state: &WorldState) -> Obligations {
+    pub(crate) fn obligations(&self, interpreter: &Interpreter, state: &WorldState) -> Obligations {
         let (mut monitors, now) = (self.monitors.clone(), Snapshot { interpreter, state, time: self.time });
         if !monitors.is_empty() {
             monitors.advance_excused(now, &difference(&self.last, state));
@@ -144,7 +142,7 @@ impl Watch {
     }
 
     /// A constraint of the problem that the run has not kept, if it ends here.
-    pub fn failure(&self, interpreter: &Interpreter) -> Option<String> {
+    pub(crate) fn failure(&self, interpreter: &Interpreter) -> Option<String> {
         let last = Snapshot { interpreter, state: &self.last, time: self.time };
         self.broken().or_else(|| self.monitors.unmet(last).first().map(Breach::to_string))
     }

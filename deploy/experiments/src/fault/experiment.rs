@@ -9,17 +9,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
-use lamma_coordinator::Recovery;
-use lamma_coordinator::result::{Deviation, DeviationCode};
 use lamma_domains::seed::Seed;
-use lamma_protocol::internal::counted;
+use lamma_machine::machine::Recovery;
+use lamma_planning::mission::result::{Deviation, DeviationCode};
+use lamma_protocol::counted;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
-use lamma_team::fault::internal::Injection;
 use lamma_team::fault::sweep::{Course, never};
+use lamma_team::inject::Arrivals;
 use lamma_team::inject::check::check;
 use lamma_team::inject::disturbance::draw;
-use lamma_team::inject::internal::Arrivals;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::{Transport, exit};
@@ -35,7 +34,7 @@ use crate::engine::runner::{self, Batch};
 use crate::result_log::{ResultLog, world_fingerprint};
 
 /// The most runs of an experiment: at ten a second, more than a day.
-pub const MOST_RUNS: usize = 1_000_000;
+pub(crate) const MOST_RUNS: usize = 1_000_000;
 
 /// Of more runs than this, only the folders of those that went wrong are kept.
 pub(super) const KEPT_FOLDERS: usize = 200;
@@ -90,33 +89,18 @@ pub struct Case {
     pub pair: usize,
     /// The index of its entry in `Plan::arms`.
     pub arm: usize,
-    /// Its faults.
+    /// Its faults, with the ongoing ones last.
     pub faults: Vec<Fault>,
     /// Why it is not worth a run: a fault whose moment never comes.
     pub never: Option<String>,
-}
-
-/// A case with the faults that a [`Fault`] cannot hold.
-#[doc(hidden)]
-pub struct Scenario {
-    /// The case, with all other faults.
-    pub case: Case,
-    pub(super) ongoing: Vec<Injection>,
-    /// Equal for scenarios with the same task, world and faults.
+    /// Equal for cases with the same task, world and faults.
     pub(super) identity: u64,
 }
 
-impl Scenario {
-    fn new(case: Case, ongoing: Vec<Injection>, world: u64, seed: u64) -> Scenario {
-        let mut scenario = Scenario { case, ongoing, identity: 0 };
-        scenario.identity = case_of(world, scenario.lines().iter().map(String::as_str), seed);
-        scenario
-    }
-
-    /// Each fault as it is written, with the ongoing ones last.
+impl Case {
+    /// Each fault as it is written.
     pub(super) fn lines(&self) -> Vec<String> {
-        let faults = self.case.faults.iter().map(ToString::to_string);
-        faults.chain(self.ongoing.iter().map(ToString::to_string)).collect()
+        self.faults.iter().map(ToString::to_string).collect()
     }
 }
 
@@ -126,7 +110,7 @@ pub struct Experiment {
     pub plan: Plan,
     /// The clean runs.
     pub pairs: Vec<Pair>,
-    cases: Vec<Scenario>,
+    cases: Vec<Case>,
     /// By case, a result for each policy; fewer cases if it was interrupted.
     tried: Vec<(usize, Vec<Judged>)>,
 }
@@ -151,17 +135,17 @@ pub struct Run<'a> {
 }
 
 /// The faults of a run in one line.
-pub fn faults_of(faults: &[Fault]) -> String {
+pub(crate) fn faults_of(faults: &[Fault]) -> String {
     faults.iter().map(ToString::to_string).collect::<Vec<_>>().join(" + ")
 }
 
 /// The folder of the run of that number.
-pub fn folder_of(runs: &Path, number: usize) -> PathBuf {
+pub(crate) fn folder_of(runs: &Path, number: usize) -> PathBuf {
     runs.join(format!("run-{number}"))
 }
 
 /// Refuses more than [`MOST_RUNS`].
-pub fn within_limit(runs: usize) -> Result<(), Failure> {
+pub(crate) fn within_limit(runs: usize) -> Result<(), Failure> {
     if runs > MOST_RUNS {
         return Err(Failure::bad_input(format!(
             "this would exceed the limit of {MOST_RUNS} runs: try fewer tasks, seeds or faults"
@@ -199,8 +183,8 @@ impl Plan {
                 for line in lines {
                     // The caller has split lists of values into separate arms (`sweep::lists`). What `each` and `every`
                     // expand to differs only in valid robots and steps, so checking the first fault is enough.
-                    let runs = team.injections(line, 0, &[]).map_err(Failure::bad_input)?;
-                    inject.extend(runs.iter().take(1).flatten().map(ToString::to_string));
+                    let runs = team.faults(line, 0, &[]).map_err(Failure::bad_input)?;
+                    inject.extend(runs.into_iter().take(1).flatten());
                 }
                 let spec = RunSpec { inject, ..subject.spec.clone() };
                 check(&spec, &spec.world()?)
@@ -212,7 +196,7 @@ impl Plan {
 
     fn spec(&self, subject: usize, seed: u64, recovery: Recovery) -> RunSpec {
         let mut spec = RunSpec { seed, ..self.subjects[subject].spec.clone() };
-        spec.options.recovery = recovery;
+        spec.options.coordinator.recovery = recovery;
         spec
     }
 
@@ -268,19 +252,6 @@ impl Plan {
 
     /// Expands the arms into cases, using the steps of the clean runs.
     pub fn cases(&self, pairs: &[Pair]) -> Result<Vec<Case>, Failure> {
-        let case = |scenario: Scenario| match scenario.ongoing.first() {
-            Some(fault) => Err(Failure::bad_input(format!(
-                "`{fault}` cannot be represented as a `Case`: use `lamma \
-                    fault` instead"
-            ))),
-            None => Ok(scenario.case),
-        };
-        self.scenarios(pairs)?.into_iter().map(case).collect()
-    }
-
-    /// As [`Plan::cases`], with slowdowns.
-    #[doc(hidden)]
-    pub fn scenarios(&self, pairs: &[Pair]) -> Result<Vec<Scenario>, Failure> {
         let worlds = self.worlds(pairs)?;
         let mut cases = Vec::new();
         for (arm, lines) in self.arms.iter().enumerate() {
@@ -289,31 +260,25 @@ impl Plan {
                     continue;
                 };
                 // The lines of one entry happen together: every choice of one with every choice of the others.
-                let mut together: Vec<Vec<Injection>> = vec![Vec::new()];
+                let mut together: Vec<Vec<Fault>> = vec![Vec::new()];
                 for line in lines {
                     for earlier in std::mem::take(&mut together) {
                         let choices =
-                            twin.course.injections(line, pair.seed, &earlier).map_err(Failure::bad_input)?;
+                            twin.course.faults(line, pair.seed, &earlier).map_err(Failure::bad_input)?;
                         together.extend(choices.into_iter().map(|choice| [earlier.clone(), choice].concat()));
                         within_limit((cases.len() + together.len()) * self.policies.len())?;
                     }
                 }
                 let mut drawn = 0;
-                for injections in together {
-                    let (mut faults, mut ongoing) = (Vec::new(), Vec::new());
-                    for injection in injections {
-                        match injection {
-                            Injection::Fault(mut fault) => {
-                                self.settle(pair, &mut fault, twin, drawn)?;
-                                drawn += 1;
-                                faults.push(fault);
-                            }
-                            other => ongoing.push(other),
-                        }
+                for mut faults in together {
+                    faults.sort_by_key(Fault::is_ongoing);
+                    for fault in faults.iter_mut().filter(|fault| !fault.is_ongoing()) {
+                        self.settle(pair, fault, twin, drawn)?;
+                        drawn += 1;
                     }
                     let never = faults.iter().find_map(|fault| never(fault, &twin.course));
-                    let case = Case { pair: index, arm, faults, never };
-                    cases.push(Scenario::new(case, ongoing, worlds[index], pair.seed));
+                    let identity = case_of(worlds[index], &faults, pair.seed);
+                    cases.push(Case { pair: index, arm, faults, never, identity });
                 }
             }
         }
@@ -323,10 +288,11 @@ impl Plan {
     /// Replaces `Mishap::Any` by a drawn disturbance, if possible of an object that the clean run uses and has not yet
     /// changed. `more` is added to the seed, so that several draws differ.
     fn settle(&self, pair: &Pair, fault: &mut Fault, twin: &Twin, more: u64) -> Result<(), Failure> {
-        let time = fault.time();
-        let Fault::World(robot, Trigger::Step(when) | Trigger::Time(when), mishap @ Mishap::Any) = fault
-        else {
-            return Ok(());
+        let time = fault.time().map(|time| time as u64);
+        let Fault::World(robot, trigger, mishap @ Mishap::Any) = fault else { return Ok(()) };
+        let when = match trigger {
+            Trigger::Step(step) => step.to_string(),
+            Trigger::Time(time) => time.to_string(),
         };
         let world = self.subjects[pair.subject].spec.source.world(pair.seed)?;
         let used: Vec<String> = match world {
@@ -336,7 +302,7 @@ impl Plan {
         // What a robot carries by then cannot be moved.
         let untouched: Vec<String> =
             used.iter().filter(|thing| twin.first_changes.get(*thing).copied() >= time).cloned().collect();
-        let seed = Seed::new(pair.seed, &["disturb", robot, &when.to_string()]).next_u64().wrapping_add(more);
+        let seed = Seed::new(pair.seed, &["disturb", robot, &when]).next_u64().wrapping_add(more);
         *mishap = draw(&world, seed, &untouched).or_else(|| draw(&world, seed, &[])).unwrap_or(Mishap::Any);
         Ok(())
     }
@@ -348,25 +314,8 @@ impl Plan {
         pairs: Vec<Pair>,
         cases: Vec<Case>,
     ) -> Result<Experiment, Failure> {
-        let worlds = self.worlds(&pairs)?;
-        let scenario = |case: Case| {
-            let (world, seed) = (worlds[case.pair], pairs[case.pair].seed);
-            Scenario::new(case, Vec::new(), world, seed)
-        };
-        let scenarios = cases.into_iter().map(scenario).collect();
-        self.run_scenarios(place, pairs, scenarios)
-    }
-
-    /// As [`Plan::carry_out`], with slowdowns.
-    #[doc(hidden)]
-    pub fn run_scenarios(
-        self,
-        place: &Workspace,
-        pairs: Vec<Pair>,
-        cases: Vec<Scenario>,
-    ) -> Result<Experiment, Failure> {
-        let title = |scenario: &Scenario| {
-            let (pair, faults) = (&pairs[scenario.case.pair], scenario.lines().join(" + "));
+        let title = |case: &Case| {
+            let (pair, faults) = (&pairs[case.pair], case.lines().join(" + "));
             match self.subjects.len() > 1 || self.seeds.len() > 1 {
                 true => format!("{}: {faults}", self.name_of(pair.subject, pair.seed)),
                 false => faults,
@@ -375,7 +324,7 @@ impl Plan {
         let names: Vec<String> = cases.iter().map(title).collect();
         let run = |i: usize| {
             let first = i * self.policies.len() + 1;
-            let tried = self.run(place, &pairs[cases[i].case.pair], &cases[i], first)?;
+            let tried = self.run(place, &pairs[cases[i].pair], &cases[i], first)?;
             for (number, one) in (first..).zip(&tried) {
                 let verdict = one.tried.score.verdict;
                 if cases.len() * self.policies.len() > KEPT_FOLDERS
@@ -401,50 +350,34 @@ impl Plan {
     }
 
     /// Runs a case under each policy; the runs are numbered from `first`.
-    fn run(
-        &self,
-        place: &Workspace,
-        pair: &Pair,
-        scenario: &Scenario,
-        first: usize,
-    ) -> Result<Vec<Judged>, Failure> {
-        let Scenario { case, ongoing, .. } = scenario;
+    fn run(&self, place: &Workspace, pair: &Pair, case: &Case, first: usize) -> Result<Vec<Judged>, Failure> {
         let twin = pair.twin.as_ref().map_err(|failure| Failure::fault(&failure.text))?;
         if let Some(why) = &case.never {
-            return Ok(vec![Judged::never(why, scenario.lines(), twin); self.policies.len()]);
+            return Ok(vec![Judged::never(why, case.lines(), twin); self.policies.len()]);
         }
-        let run = |policy, faults: &[Fault], ongoing: &[Injection], folder: &Path| {
-            Trial::run(
-                &self.spec(pair.subject, pair.seed, policy),
-                self.bus,
-                folder,
-                faults,
-                ongoing,
-                Some(twin),
-            )
+        let run = |policy, faults: &[Fault], folder: &Path| {
+            Trial::run(&self.spec(pair.subject, pair.seed, policy), self.bus, folder, faults, Some(twin))
         };
         let trials = (first..)
             .zip(&self.policies)
-            .map(|(number, policy)| run(*policy, &case.faults, ongoing, &folder_of(&place.runs, number)));
+            .map(|(number, policy)| run(*policy, &case.faults, &folder_of(&place.runs, number)));
         let trials = trials.collect::<Result<Vec<_>, _>>()?;
         // An `Outlook` says whether the mission was still possible after the faults. If not, its proof is saved here.
         let proof = |number| folder_of(&place.log.folder().join("impossible"), number);
-        if case.faults.iter().any(|fault| fault.time().is_none())
-            || ongoing.iter().any(|it| it.time().is_none())
-        {
+        if case.faults.iter().any(|fault| fault.time().is_none()) {
             let alone =
                 |(number, trial)| Ok(Outlook::of(trial, &[], twin, &proof(number))?.judge(trial, twin, None));
             return (first..).zip(&trials).map(alone).collect();
         }
 
         // Logical-time faults are the same in every run, so all policies are judged by what the default one met.
-        let auxiliary = |policy, faults: &[Fault], ongoing: &[Injection]| {
+        let auxiliary = |policy, faults: &[Fault]| {
             let folder = place.runs.join(format!("reference-{first}"));
-            run(policy, faults, ongoing, &folder).inspect(|_| drop(std::fs::remove_dir_all(&folder)))
+            run(policy, faults, &folder).inspect(|_| drop(std::fs::remove_dir_all(&folder)))
         };
         let reference = match self.policies.iter().position(|policy| *policy == Recovery::default()) {
             Some(at) => &trials[at],
-            None => &auxiliary(Recovery::default(), &case.faults, ongoing)?,
+            None => &auxiliary(Recovery::default(), &case.faults)?,
         };
         let mut of_references = reference.deviations();
         let outlook = Outlook::of(reference, &trials, twin, &proof(first))?;
@@ -454,17 +387,16 @@ impl Plan {
         let mut clairvoyant = None;
         // No planner here plans for slow robots, rates of failures or outages, so those have no clairvoyant makespan.
         let is_foreseeable =
-            ongoing.iter().all(|it| it.fault().is_some()) && reference.spec.options.detection_delay == 0.0;
+            !case.faults.iter().any(Fault::is_ongoing) && reference.spec.options.detection_delay == 0.0;
         if outlook.is_possible() && is_foreseeable {
-            let all = case.faults.iter().chain(ongoing.iter().filter_map(Injection::fault));
-            let known: Vec<Fault> = all.filter_map(from_the_start).collect();
+            let known: Vec<Fault> = case.faults.iter().filter_map(from_the_start).collect();
             let cache = || pair.foreseen.lock().unwrap_or_else(|e| e.into_inner());
             let cached = cache().get(&faults_of(&known)).copied();
             let foreseen = match cached {
                 Some(cached) => cached,
                 None if known.is_empty() => Some(twin.makespan),
                 None => {
-                    let foreseeing = auxiliary(Recovery::Replan, &known, &[])?;
+                    let foreseeing = auxiliary(Recovery::Replan, &known)?;
                     of_references.extend(foreseeing.deviations());
                     makespan(&foreseeing)
                 }
@@ -477,7 +409,7 @@ impl Plan {
         }
         let judge = |trial: &Trial| {
             let mut judged = outlook.judge(trial, twin, clairvoyant);
-            let others = of_references.iter().filter(|it| !trial.result.details.deviations.contains(it));
+            let others = of_references.iter().filter(|it| !trial.result.deviations.contains(it));
             judged
                 .deviations
                 .extend(others.map(|it| Deviation::new(it.code, format!("in a reference run: {}", it.text))));
@@ -487,13 +419,14 @@ impl Plan {
     }
 }
 
-/// The fault moved to time 0, so that the first plan allows for it. None for a failed attempt, and for faults of a link
-/// or the model.
+/// The fault moved to time 0, so that the first plan allows for it. None for a failed attempt, and for all that is no
+/// fault of a process or the world.
 pub(super) fn from_the_start(fault: &Fault) -> Option<Fault> {
     match fault.clone() {
-        Fault::World(_, _, Mishap::Fail) | Fault::Link(..) | Fault::Model(_) => None,
-        Fault::World(robot, _, mishap) => Some(Fault::World(robot, Trigger::Time(0), mishap)),
-        Fault::Process(whom, blow, _) => Some(Fault::Process(whom, blow, Point::Time(0))),
+        Fault::World(_, _, Mishap::Fail) => None,
+        Fault::World(robot, _, mishap) => Some(Fault::World(robot, Trigger::Time(0.0), mishap)),
+        Fault::Process(whom, blow, _) => Some(Fault::Process(whom, blow, Point::Time(0.0))),
+        _ => None,
     }
 }
 
@@ -502,7 +435,7 @@ impl Experiment {
     pub fn runs(&self) -> impl Iterator<Item = Run<'_>> {
         let Plan { policies, subjects, .. } = &self.plan;
         self.tried.iter().flat_map(move |(i, tried)| {
-            let case = &self.cases[*i].case;
+            let case = &self.cases[*i];
             let pair = &self.pairs[case.pair];
             (i * policies.len() + 1..).zip(policies.iter().zip(tried)).filter_map(
                 move |(number, (recovery, Judged { tried, .. }))| {
@@ -547,7 +480,6 @@ impl Experiment {
     }
 
     /// What a reader of the tables must know: lines of faults that never landed, and seeds that changed nothing.
-    #[doc(hidden)]
     pub fn warnings(&self) -> Vec<String> {
         let mut by_arm: BTreeMap<usize, Vec<Run<'_>>> = BTreeMap::new();
         self.runs().for_each(|run| by_arm.entry(run.case.arm).or_default().push(run));
@@ -570,7 +502,7 @@ impl Experiment {
     }
 
     /// How many runs it has when it is complete.
-    pub fn planned(&self) -> usize {
+    pub(crate) fn planned(&self) -> usize {
         self.cases.len() * self.plan.policies.len()
     }
 

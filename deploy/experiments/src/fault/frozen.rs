@@ -57,7 +57,6 @@ const HOUSEHOLD_GOAL: &str = "(and (in Tomato_1 Fridge_1) (in Lettuce_1 Fridge_1
 
 /// A task of suite 2.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum FrozenTask {
     /// So many robots in a kitchen.
     Household(usize),

@@ -6,13 +6,13 @@
 
 use std::path::Path;
 
-use lamma_coordinator::result::{Deviation, OutcomeKind};
-use lamma_protocol::internal::is_channel;
+use lamma_planning::mission::result::{Deviation, OutcomeKind};
+use lamma_protocol::is_channel;
 use lamma_team::error::Failure;
-use lamma_team::fault::internal::{outages, slowdowns};
+use lamma_team::fault::grammar::Fault;
 
+use lamma_team::inject::Times;
 use lamma_team::inject::evidence::Evidence;
-use lamma_team::inject::story::Times;
 use lamma_team::run::world::World;
 use serde::{Deserialize, Serialize};
 
@@ -88,7 +88,6 @@ pub struct Tried {
 
 impl Tried {
     /// The faults of the run in one line, slowdowns included.
-    #[doc(hidden)]
     pub fn faults(&self) -> String {
         self.evidence.iter().map(|one| one.fault.as_str()).collect::<Vec<_>>().join(" + ")
     }
@@ -121,7 +120,7 @@ impl RunRecord for Judged {
 
 impl Judged {
     /// The judgement of a run that is skipped, since its fault cannot land.
-    pub fn never(why: &str, faults: Vec<String>, twin: &Twin) -> Judged {
+    pub(crate) fn never(why: &str, faults: Vec<String>, twin: &Twin) -> Judged {
         let of = |fault| Evidence { fault, proof: why.into(), ..Evidence::default() };
         let tried = Tried {
             score: Score {
@@ -189,9 +188,9 @@ impl Outlook {
             true => remaining.whole(),
             false => Answer::Impossible(format!("no longer reachable: {}", unreachable.join(", "))),
         };
-        let has_outages = !outages(&spec.inject).map_err(Failure::bad_input)?.is_empty()
+        let has_outages = spec.inject.iter().any(|fault| matches!(fault, Fault::Outage(_)))
             || spec.options.detection_delay > 0.0;
-        let slowed = has_outages || !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
+        let slowed = has_outages || spec.inject.iter().any(|fault| matches!(fault, Fault::Slowdown(_)));
         // A step of the equipment may limit how long the robots can take.
         let has_deadlines = !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty())
             || has_outages && spec.source.names().into_iter().any(is_channel);
@@ -218,12 +217,12 @@ impl Outlook {
     }
 
     /// Whether the faults landed and the mission could still be completed.
-    pub fn is_possible(&self) -> bool {
+    pub(crate) fn is_possible(&self) -> bool {
         self.missed.is_none() && matches!(self.answer, Answer::Possible(_))
     }
 
     /// Judges a run that met these faults.
-    pub fn judge(&self, trial: &Trial, twin: &Twin, clairvoyant_makespan: Option<f64>) -> Judged {
+    pub(crate) fn judge(&self, trial: &Trial, twin: &Twin, clairvoyant_makespan: Option<f64>) -> Judged {
         let Trial { result, story, audit, evidence, .. } = trial;
         let makespan = result.plan.makespan;
         let (verdict, why) = match (trial.failure(&twin.early), &self.missed, &self.answer) {

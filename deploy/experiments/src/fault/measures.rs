@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lamma_pddl::{Name, parse_ground_atom};
-use lamma_protocol::internal::{Entry, Line};
-use lamma_protocol::record::Applied;
+use lamma_protocol::record::{Applied, Entry, Line};
 use lamma_protocol::timing::Time;
 use lamma_team::error::Failure;
 use lamma_team::run::account::Account;
@@ -62,7 +61,7 @@ impl RunMeasures {
         let reached = parts.iter().filter(|part| part.reached).count();
         let service = if is_completed { ServiceTimes::of(run)? } else { None };
         Ok(RunMeasures {
-            cost: run.result.details.plan.cost,
+            cost: run.result.plan.details.cost,
             goal_share: if is_completed { 1.0 } else { reached as f64 / parts.len().max(1) as f64 },
             travel: travel.iter().copied().reduce(|sum, time| sum + time).map(Time::units),
             travel_max: travel.iter().copied().max().map(Time::units),
@@ -71,7 +70,7 @@ impl RunMeasures {
             replans: lines.iter().filter(|line| matches!(line.entry, Entry::Plan(_))).skip(1).count(),
             robots_lost: lost.count(),
             tokens: Account::read(folder).map_or(0, |account| account.tokens()),
-            unrequested: run.result.details.understood.unrequested.as_ref().map(Vec::len),
+            unrequested: run.result.understood.details.unrequested.as_ref().map(Vec::len),
         })
     }
 }

@@ -26,19 +26,15 @@ pub(crate) mod response;
 mod running;
 mod service;
 mod single_run;
+pub mod stored;
 mod suite_3;
 pub mod summary;
-pub mod trial;
+pub(crate) mod trial;
 pub mod verdict;
 
-pub(crate) use ranking::write_package;
+pub use campaign::portable::{INPUTS, store, task_name};
+pub use ranking::{Contest, Method, Ranking, check_python, write_examples};
+pub use single_run::SingleRunMeasures;
+pub use suite_3::{DEADLINE_3, FrozenCase, OPTIONS_3};
 
-/// For lamma's other crates. This is no interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::campaign::portable::{INPUTS, store, task_name};
-    pub use super::experiment::Scenario;
-    pub use super::ranking::{Contest, Method, Ranking, check_python, write_examples};
-    pub use super::single_run::SingleRunMeasures;
-    pub use super::suite_3::{DEADLINE_3, FrozenCase, OPTIONS_3};
-}
+pub(crate) use ranking::write_package;

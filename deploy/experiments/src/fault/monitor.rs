@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_coordinator::{Subgoal, Understanding};
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::interpreter::InterpretError;
 use lamma_planner::{GroundCondition, Interpreter, WorldState};
+use lamma_planning::mission::understand::{MissionSpec, Subgoal};
 
 /// A unit of the goal share: a fact of the final goal, or an intermediate goal.
 pub struct Part {
@@ -31,7 +31,7 @@ pub fn atoms(condition: &GroundCondition) -> BTreeSet<GroundAtom> {
 }
 
 /// The sub-goals of which the final state does not tell: intermediate and ordered ones.
-pub fn milestones(mission: &Understanding) -> impl Iterator<Item = (usize, &Subgoal)> {
+pub fn milestones(mission: &MissionSpec) -> impl Iterator<Item = (usize, &Subgoal)> {
     let before: BTreeSet<usize> =
         mission.subgoals.iter().flat_map(|subgoal| &subgoal.after).copied().collect();
     mission
@@ -43,7 +43,7 @@ pub fn milestones(mission: &Understanding) -> impl Iterator<Item = (usize, &Subg
 
 /// See the module.
 pub struct Monitor<'a> {
-    mission: &'a Understanding,
+    mission: &'a MissionSpec,
     /// Milestones with their conditions, and whether these held in the previous state.
     watched: Vec<(usize, GroundCondition, bool)>,
     /// Milestones that held at some moment after all their predecessors.
@@ -62,7 +62,7 @@ pub struct Monitor<'a> {
 
 impl<'a> Monitor<'a> {
     /// Before the first state.
-    pub fn new(mission: &'a Understanding, interpreter: &Interpreter) -> Result<Self, InterpretError> {
+    pub fn new(mission: &'a MissionSpec, interpreter: &Interpreter) -> Result<Self, InterpretError> {
         let watched = milestones(mission)
             .map(|(s, subgoal)| Ok((s, interpreter.ground_condition(&subgoal.goal)?, false)));
         let items = mission.goal.groups.iter().flat_map(|group| &group.items);
@@ -95,7 +95,7 @@ impl<'a> Monitor<'a> {
     }
 
     /// The same where only these facts have changed, and no goal reads a number or a derived fact.
-    pub fn observe_facts(
+    pub(crate) fn observe_facts(
         &mut self,
         interpreter: &Interpreter,
         state: &WorldState,
@@ -179,7 +179,7 @@ mod tests {
         let domain =
             parse_domain(&Source::new("d", "(define (domain d) (:predicates (a) (b)))")).unwrap().value;
         let interpreter = Interpreter::new(&domain, &[]).unwrap();
-        let mut mission = Understanding::of_goal(&parse_condition("(b)").unwrap());
+        let mut mission = MissionSpec::of_goal(&parse_condition("(b)").unwrap());
         let first =
             Subgoal { goal: parse_condition("(a)").unwrap(), lasting: false, ..mission.subgoals[0].clone() };
         mission.subgoals[0].after = vec![0];

@@ -5,12 +5,12 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_coordinator::result::{Deviation, DeviationCode, OutcomeKind};
-use lamma_protocol::internal::{Entry, Line};
+use lamma_planning::mission::result::{Deviation, DeviationCode, OutcomeKind};
+use lamma_protocol::record::{Entry, Line};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap};
-use lamma_team::fault::internal::{Injection, Onset, Outage, injections};
+use lamma_team::fault::{Onset, Outage};
 use lamma_team::run::spec::RunSpec;
 use serde::{Deserialize, Serialize};
 
@@ -52,14 +52,14 @@ pub struct Observation {
     /// The stages of planning that it went through, separated by spaces.
     #[serde(default)]
     pub stages: Option<String>,
-    /// None after an error, and in the logs of 0.1.6.
+    /// None after an error, and where the log has none.
     #[serde(default)]
     pub measures: Option<RunMeasures>,
 }
 
 impl RunRecord for Observation {
     fn deviations(&self) -> Vec<Deviation> {
-        // The logs of 0.1.6 have only the flag.
+        // A log may have only the flag.
         if self.cut_short && self.deviations.is_empty() {
             return vec![Deviation::new(DeviationCode::CutShort, "a search reached its time limit")];
         }
@@ -86,9 +86,9 @@ pub struct Progress {
 impl Observation {
     /// Makes the run, with the faults in its spec.
     pub fn of(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Observation, Failure> {
-        let faults = injections(&spec.inject).map_err(Failure::bad_input)?;
-        let trial = Trial::run(spec, bus, folder, &[], &faults, None)?;
-        if trial.result.details.is_interrupted {
+        let faults = spec.inject.clone();
+        let trial = Trial::run(spec, bus, folder, &faults, None)?;
+        if trial.result.is_interrupted {
             return Err(Failure::fault("interrupted"));
         }
         let faults_landed = trial.evidence.iter().filter(|one| one.landed).count();
@@ -119,7 +119,7 @@ impl Observation {
             makespan: is_completed.then_some(trial.result.plan.makespan),
             steps: Some(step_ends(&trial.story.lines).len() as u64),
             faults_landed,
-            cut_short: trial.result.details.plan.cut_short,
+            cut_short: trial.result.plan.details.cut_short,
             cost: Some(trial.cost),
             response: judged.response,
             progress,
@@ -169,15 +169,13 @@ fn reference(
         _ => None,
     });
     // Only a clean run shows which sub-goals come early by themselves, and what discoveries, events or arrivals cost.
-    let has_surprises = !trial.spec.hidden()?.is_empty()
-        || !trial.spec.events.is_empty()
-        || trial.spec.random_events > 0
-        || trial.spec.options.arrivals.is_some();
+    let has_surprises =
+        !trial.spec.hidden()?.is_empty() || trial.spec.has_events() || trial.spec.options.arrivals.is_some();
     match first_plan.filter(|_| own.early.is_empty() && !has_surprises) {
         Some(makespan) => Ok(Twin { makespan: makespan + TOLERANCE, ..own }),
         None => {
             let scratch = folder.join("clean");
-            let clean = Trial::run(&trial.spec, bus, &scratch, &[], &[], None)?;
+            let clean = Trial::run(&trial.spec, bus, &scratch, &[], None)?;
             let named = |it: Deviation| Deviation::new(it.code, format!("in the clean run: {}", it.text));
             deviations.extend(clean.deviations().into_iter().map(named));
             // What cannot be removed only takes space.
@@ -197,7 +195,7 @@ fn stages(lines: &[Line]) -> String {
 }
 
 impl Progress {
-    fn of(trial: &Trial, faults: &[Injection], response: Response) -> Progress {
+    fn of(trial: &Trial, faults: &[Fault], response: Response) -> Progress {
         let lines = &trial.story.lines;
         let Some(spans) = logical_spans(faults) else {
             let times = shares(&step_ends(lines));
@@ -220,18 +218,15 @@ impl Progress {
 }
 
 /// When each fault begins and ends, if all are at logical times.
-fn logical_spans(faults: &[Injection]) -> Option<Vec<(f64, Option<f64>)>> {
-    let span = |injection: &Injection| {
-        let length = match injection {
-            Injection::Fault(fault) | Injection::Fractional(fault, _) => {
-                let lasts = fault.loses_a_robot() || matches!(fault, Fault::World(_, _, Mishap::Unable(_)));
-                (!lasts).then_some(0.0)
-            }
-            Injection::Slowdown(slow) => slow.length,
-            Injection::Outage(Outage { onset: Onset::Time(_), length, .. }) => *length,
-            Injection::Outage(_) | Injection::Failures(_) => None,
+fn logical_spans(faults: &[Fault]) -> Option<Vec<(f64, Option<f64>)>> {
+    let span = |fault: &Fault| {
+        let length = match fault {
+            Fault::Slowdown(slow) => slow.length,
+            Fault::Outage(Outage { onset: Onset::Time(_), length, .. }) => *length,
+            Fault::Outage(_) | Fault::Failures(_) | Fault::World(_, _, Mishap::Unable(_)) => None,
+            _ => (!fault.loses_a_robot()).then_some(0.0),
         };
-        injection.time().map(|start| (start, length.map(|length| start + length)))
+        fault.time().map(|start| (start, length.map(|length| start + length)))
     };
     faults.iter().map(span).collect()
 }
@@ -255,7 +250,7 @@ mod tests {
     #[test]
     fn one_fault_on_the_clock_makes_all_times_those_of_the_clock() {
         let faults = ["kill r1 at time 4", "fail r2 at time 2.5", "cut r2 at time 1 for 5", "loss 10%"];
-        let faults = injections(&faults.map(String::from)).unwrap();
+        let faults = faults.map(|fault| fault.parse().unwrap());
         assert_eq!(logical_spans(&faults[..3]), Some(vec![(4.0, None), (2.5, Some(2.5)), (1.0, Some(6.0))]));
         assert_eq!(logical_spans(&faults), None);
     }

@@ -12,6 +12,7 @@ use super::compare::{Contender, paired};
 use super::experiment::{Experiment, Run, Workspace, folder_of};
 use super::pictures;
 use super::response::Response;
+use super::stored;
 use super::summary::{self, Row};
 use super::verdict::Verdict;
 use crate::bench::suite::Unread;
@@ -58,18 +59,10 @@ impl Output<'_> {
     }
 
     fn head(&self) -> Value {
-        let mut head = json!({ "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds, "partial": self.experiment.partial().is_some() });
-        // A replay needs it. Earlier releases and the frozen suites lack the key.
-        if self
-            .experiment
-            .plan
-            .subjects
-            .iter()
-            .any(|it| it.spec.options.sequences_step_faults && it.spec.options.steps_continue)
-        {
-            head["sequences_step_faults"] = true.into();
-        }
-        head
+        json!({
+            "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds,
+            "partial": self.experiment.partial().is_some(), stored::LOGICAL_CLOCK: true,
+        })
     }
 
     /// What [`write`](Self::write) may write beside the files that all experiments have.
@@ -104,7 +97,7 @@ impl Output<'_> {
 
     /// All tables; with paired tests if several policies ran.
     pub fn tables(&self) -> Result<Vec<Table>, Failure> {
-        let mut tables = summary::tables_where(self.rows, &|run| self.experiment.is_priced(run));
+        let mut tables = summary::tables(self.rows, &|run| self.experiment.is_priced(run));
         tables.push(summary::time_on_the_clock(self.experiment, self.rows));
         tables.extend(summary::impossible(self.rows, &self.experiment.only_lost_goals_open()));
         tables.extend(paired(&Contender::all(&self.results(), "")?));
@@ -147,7 +140,7 @@ impl Output<'_> {
         let summary = rows.iter().map(|row| {
             let totals = row.totals();
             let kept = totals.kept;
-            // `p` is a released key and no test: the clean runs were selected for success.
+            // `p` is no test: the clean runs were selected for success.
             let figures = json!({
                 "fault": row.line, "recovery": row.recovery, "label": row.label, "runs": row.runs.len(),
                 "verdicts": verdicts(&|verdict| row.count(verdict)), "possible": kept.of, "kept": kept.did,
@@ -161,7 +154,7 @@ impl Output<'_> {
             let instruction = subject.spec.instruction().map(|instruction| instruction.text);
             let team = subject.spec.source.robot_names();
             let mut task = json!({ "task": subject.name, "instruction": instruction, "team": team });
-            let own_methods = &subject.spec.options.own_methods;
+            let own_methods = &subject.spec.options.coordinator.own_methods;
             if !own_methods.is_empty() {
                 task["options"] = json!(own_methods.as_options());
             }

@@ -106,6 +106,6 @@ fn distribution(values: &[f64]) -> Vec<(f64, f64)> {
 
 /// The SVG with `origin` as its `<desc>` element.
 pub fn signed(picture: &str, origin: &str) -> String {
-    let plain = lamma_plot::internal::escaped(origin);
+    let plain = lamma_plot::escaped(origin);
     picture.replacen(">\n", &format!(">\n<desc>{plain}</desc>\n"), 1)
 }

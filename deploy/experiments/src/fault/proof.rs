@@ -5,17 +5,19 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::auction::reach::Reachability;
-use lamma_coordinator::bans::{Ban, restrict};
-use lamma_coordinator::internal::forbid_unrequested;
-use lamma_coordinator::{Steps, Team, Understanding, house};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
-use lamma_pddl::internal::{self as pddl3, Clock, Constraint, Hints, Phase, Tracked, all};
-use lamma_pddl::{Name, Timing};
+use lamma_pddl::{self as pddl3, Clock, Constraint, Hints, Name, Phase, Timing, Tracked, all};
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{GroundLimits, Interpreter, Limits, Outcome, SearchOptions};
+use lamma_planning::auction::reach::Reachability;
+use lamma_planning::conduct::on_request::forbid_unrequested;
+use lamma_planning::mission::bans::Ban;
+use lamma_planning::mission::bans::restrict;
+use lamma_planning::mission::method::Steps;
+use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::team::Team;
 use lamma_team::constrained_task::Occupancy;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
@@ -105,15 +107,11 @@ impl Survivors {
 
 /// The mission with the world's `[on_request]` among its prohibitions: what only damage could reach was not possible. A
 /// model that writes the plan is not bound by that table.
-pub fn with_on_request(
-    spec: &RunSpec,
-    world: &World,
-    mission: &Understanding,
-) -> Result<Understanding, Failure> {
+pub fn with_on_request(spec: &RunSpec, world: &World, mission: &MissionSpec) -> Result<MissionSpec, Failure> {
     let (mut mission, conduct) = (mission.clone(), spec.conduct(Some(world))?);
     if spec.method.steps == Steps::Planned && !conduct.on_request.is_empty() {
         let team = match world {
-            World::Household(setup) => house::team(setup),
+            World::Household(setup) => lamma_machine::household::team::team(setup),
             World::Team(task) => Team::of_world(task),
         };
         forbid_unrequested(&mut mission, &conduct, &team);
@@ -137,11 +135,11 @@ impl Remaining {
     pub fn new(
         world: &World,
         timing: &Timing,
-        mission: &Understanding,
+        mission: &MissionSpec,
         situation: &Situation,
     ) -> Result<Self, Failure> {
         let team = match world {
-            World::Household(setup) => house::team(setup),
+            World::Household(setup) => lamma_machine::household::team::team(setup),
             World::Team(task) => {
                 let names = Vec::from_iter(task.agents.iter().map(|agent| agent.name.clone()));
                 // A constraint may read a number that nothing else does.
@@ -151,7 +149,7 @@ impl Remaining {
                 }
             }
         };
-        let bans = mission.prohibitions();
+        let bans = Vec::from_iter(mission.bans.iter().filter(|ban| ban.action().is_some()).cloned());
         let is_gone = |name: &Name| situation.gone.iter().any(|gone| *name == gone.as_str());
         let left: Vec<usize> = (0..team.members.len()).filter(|m| !is_gone(&team.members[*m].name)).collect();
         let survivors = Survivors {

@@ -11,9 +11,9 @@ use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::attempt::FAILED;
-use lamma_protocol::internal::{Entry, Line, is_channel};
-use lamma_protocol::record::{Applied, Change, Happened};
+use lamma_protocol::is_channel;
+use lamma_protocol::message::FAILED;
+use lamma_protocol::record::{Applied, Change, Entry, Happened, Line};
 use lamma_team::fault::capability;
 use lamma_team::inject::disturbance;
 use lamma_team::inject::gaps::Unrecorded;
@@ -86,7 +86,7 @@ impl<'a> Replay<'a> {
     }
 
     /// The semantics that it follows.
-    pub fn interpreter(&self) -> &Interpreter {
+    pub(crate) fn interpreter(&self) -> &Interpreter {
         &self.interpreter
     }
 
@@ -115,7 +115,7 @@ impl<'a> Replay<'a> {
     }
 
     /// One line further. Errors name the invariant that is broken.
-    pub fn follow(&mut self, line: &Line) -> Result<(), String> {
+    pub(crate) fn follow(&mut self, line: &Line) -> Result<(), String> {
         if line.by != "simulator" {
             return Ok(());
         }

@@ -3,9 +3,8 @@
 
 use std::time::Duration;
 
-use lamma_protocol::internal::{Entry, Line};
+use lamma_protocol::record::{Entry, Line};
 use lamma_team::fault::grammar::{Blow, Fault, Whom};
-use lamma_team::fault::internal::Slowdown;
 use lamma_team::inject::evidence::Evidence;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -62,7 +61,7 @@ pub struct Response {
 
 impl Response {
     /// The columns that tables of runs have for it.
-    pub fn fields(response: Option<Response>) -> [(&'static str, Value); 4] {
+    pub(crate) fn fields(response: Option<Response>) -> [(&'static str, Value); 4] {
         [
             ("outage_ms", json!(response.map(|response| response.outage))),
             ("recovery_ms", json!(response.and_then(|response| response.recovery))),
@@ -75,9 +74,8 @@ impl Response {
 /// A run's faults with what became of them.
 pub struct Faults<'a> {
     pub faults: &'a [Fault],
-    /// What is known of each fault, in the order of `faults`, and then of the ongoing ones.
+    /// What is known of each fault, in the order of `faults`.
     pub evidence: &'a [Evidence],
-    pub slowdowns: &'a [Slowdown],
 }
 
 fn ms(line: &Line) -> f64 {
@@ -106,26 +104,25 @@ fn length(fault: &Fault) -> Option<Duration> {
         }
         Fault::Process(_, Blow::Kill(length) | Blow::Pause(length), _) | Fault::Link(.., length) => *length,
         Fault::World(..) | Fault::Model(_) => Some(Duration::ZERO),
+        Fault::Outage(_) | Fault::Slowdown(_) | Fault::Failures(_) => None,
     }
 }
 
 impl Faults<'_> {
     /// When each fault that landed began, and when it was over.
     fn spans(&self, lines: &[Line]) -> Vec<(f64, Option<f64>)> {
-        let of_fault = |(fault, evidence): (&Fault, &Evidence)| {
-            let onset = evidence.at_ms?;
-            Some((onset, length(fault).map(|length| onset + length.as_secs_f64() * 1e3)))
-        };
         let reached = |time: f64| {
             first(lines, 0.0, |entry| matches!(entry, Entry::Applied(step) if step.start >= time)).map(ms)
         };
-        let of_slowdown = |slowdown: &Slowdown| {
-            let end = slowdown.length.and_then(|length| reached(slowdown.from + length));
-            Some((reached(slowdown.from)?, end))
+        let span = |(fault, evidence): (&Fault, &Evidence)| {
+            if let Fault::Slowdown(slowdown) = fault {
+                let end = slowdown.length.and_then(|length| reached(slowdown.from + length));
+                return Some((reached(slowdown.from)?, end));
+            }
+            let onset = evidence.at_ms?;
+            Some((onset, length(fault).map(|length| onset + length.as_secs_f64() * 1e3)))
         };
-        let faults = self.faults.iter().zip(self.evidence).filter_map(of_fault);
-        let rates = self.evidence.iter().skip(self.faults.len()).filter_map(|it| Some((it.at_ms?, None)));
-        faults.chain(self.slowdowns.iter().filter_map(of_slowdown)).chain(rates).collect()
+        self.faults.iter().zip(self.evidence).filter_map(span).collect()
     }
 
     /// The detector that noticed first, and when.
@@ -205,7 +202,7 @@ mod tests {
         let line = |(time, entry): (u64, Entry)| Line { t: time * 1000, by: "coordinator".into(), entry };
         let lines = Vec::from_iter(steps.chain(others).map(line));
         let evidence = Evidence { at_ms: Some(100.0), who: Some("r1".into()), ..Evidence::default() };
-        let faults = Faults { faults: &[fault.parse().unwrap()], evidence: &[evidence], slowdowns: &[] };
+        let faults = Faults { faults: &[fault.parse().unwrap()], evidence: &[evidence] };
         faults.response(&lines, is_completed).unwrap()
     }
 

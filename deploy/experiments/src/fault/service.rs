@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_coordinator::Understanding;
-use lamma_coordinator::result::FullResult;
-use lamma_protocol::internal::Line;
+use lamma_planning::mission::Subjects;
+use lamma_planning::mission::result::RunResult;
+use lamma_planning::mission::understand::MissionSpec;
+use lamma_protocol::record::Line;
 use lamma_protocol::timing::Time;
 use lamma_team::error::Failure;
-use lamma_team::inject::internal::Arrivals;
+use lamma_team::inject::Arrivals;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
@@ -18,9 +19,9 @@ use super::trial::Trial;
 pub(super) struct EndedRun<'a> {
     pub spec: &'a RunSpec,
     pub world: &'a World,
-    pub result: &'a FullResult,
+    pub result: &'a RunResult,
     pub lines: &'a [Line],
-    pub mission: &'a Understanding,
+    pub mission: &'a MissionSpec,
     pub parts: &'a [Part],
 }
 
@@ -43,7 +44,9 @@ impl ServiceTimes {
         let parts = run.parts;
         // A method that does not divide the task is judged by the same goals as the others.
         let goals = match (&run.mission.subgoals[..], run.world) {
-            ([whole], World::Team(task)) => Understanding::of_parts_in(&whole.goal, &task.domain).subgoals,
+            ([whole], World::Team(task)) => {
+                MissionSpec::of_parts(&whole.goal, &Subjects::of(&task.domain)).subgoals
+            }
             (subgoals, _) => subgoals.to_vec(),
         };
         let arrivals = Arrivals::times(run.spec, goals.len())?;

@@ -4,15 +4,14 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::Understanding;
-use lamma_coordinator::result::OutcomeKind;
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::{Interpreter, WorldState};
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::Change;
+use lamma_planning::mission::result::OutcomeKind;
+use lamma_planning::mission::understand::MissionSpec;
+use lamma_protocol::record::{Change, Entry};
 use lamma_team::error::Failure;
-use lamma_team::inject::internal::RunLog;
+use lamma_team::inject::RunLog;
 use lamma_team::launch::Launched;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
@@ -61,7 +60,7 @@ impl SingleRunMeasures {
 }
 
 /// Whether and when each part of the mission was achieved.
-fn parts(mut replay: Replay<'_>, mission: &Understanding, log: &RunLog) -> Result<Vec<Part>, String> {
+fn parts(mut replay: Replay<'_>, mission: &MissionSpec, log: &RunLog) -> Result<Vec<Part>, String> {
     let mut monitor = Monitor::new(mission, replay.interpreter()).map_err(|e| e.to_string())?;
     let watched = watched_facts(mission, replay.interpreter());
     let mut state = replay.state().clone();
@@ -89,7 +88,7 @@ fn parts(mut replay: Replay<'_>, mission: &Understanding, log: &RunLog) -> Resul
 }
 
 /// The facts that the mission's goals read. `None` if any change may concern them, through a number or a derived fact.
-fn watched_facts(mission: &Understanding, interpreter: &Interpreter) -> Option<BTreeSet<GroundAtom>> {
+fn watched_facts(mission: &MissionSpec, interpreter: &Interpreter) -> Option<BTreeSet<GroundAtom>> {
     let finals = mission.goal.groups.iter().flat_map(|group| &group.items).map(|item| &item.condition);
     let mut facts = BTreeSet::new();
     for goal in mission.subgoals.iter().map(|subgoal| &subgoal.goal).chain(finals) {

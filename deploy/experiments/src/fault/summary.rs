@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_coordinator::Recovery;
+use lamma_machine::machine::Recovery;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::is_drawn;
-use lamma_team::inject::story::Times;
+use lamma_team::inject::Times;
 use serde::Serialize;
 
 use super::experiment::{Experiment, Run};
@@ -54,7 +54,7 @@ impl Totals {
     }
 
     /// A table of named totals. A row that is `exact` has every case, so nothing in it is an estimate.
-    pub fn table(first: &'static str, rows: impl Iterator<Item = (String, Totals, bool)>) -> Table {
+    pub(crate) fn table(first: &'static str, rows: impl Iterator<Item = (String, Totals, bool)>) -> Table {
         let cells = |(name, totals, exact): (String, Totals, bool)| {
             let text = |mean: Option<Mean>, digits| {
                 Mean::text(
@@ -165,7 +165,7 @@ impl Row<'_> {
     }
 
     /// The makespans of completed missions, divided by those of their clean runs.
-    pub fn ratios(&self) -> Vec<f64> {
+    pub(crate) fn ratios(&self) -> Vec<f64> {
         self.ratios_where(&|_| true)
     }
 
@@ -242,13 +242,8 @@ pub(super) fn time_on_the_clock(experiment: &Experiment, rows: &[Row<'_>]) -> Ta
     }
 }
 
-/// Verdicts, scores and costs.
-pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
-    tables_where(rows, &|_| true)
-}
-
 /// The same, with slowdowns only for the runs that are `priced`.
-pub(super) fn tables_where(rows: &[Row<'_>], is_priced: &dyn Fn(&Run<'_>) -> bool) -> Vec<Table> {
+pub(super) fn tables(rows: &[Row<'_>], is_priced: &dyn Fn(&Run<'_>) -> bool) -> Vec<Table> {
     let counts = |row: &Row<'_>| {
         let counts = std::iter::once(row.runs.len()).chain(Verdict::ALL.map(|verdict| row.count(verdict)));
         std::iter::once(row.label.clone()).chain(counts.map(|n| n.to_string())).collect()

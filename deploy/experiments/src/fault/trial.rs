@@ -5,19 +5,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use lamma_coordinator::Understanding;
-use lamma_coordinator::decompose::score_goal;
-use lamma_coordinator::result::{Deviation, DeviationCode, FullResult, OutcomeKind};
+use lamma_machine::household::decompose::score_goal;
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_planner::internal::Snapshot;
-use lamma_protocol::internal::{Entry, Line};
+use lamma_planner::Snapshot;
+use lamma_planning::mission::result::{Deviation, DeviationCode, OutcomeKind, RunResult};
+use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::message::Act;
+use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
-use lamma_team::fault::internal::{Injection, slowdowns};
 use lamma_team::fault::sweep::Course;
-use lamma_team::inject::evidence::{Evidence, gather_typed};
-use lamma_team::inject::internal::RunLog;
+use lamma_team::inject::RunLog;
+use lamma_team::inject::evidence::{Evidence, gather};
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{World, WorldSource};
@@ -55,7 +54,7 @@ pub struct Twin {
     /// How long it took, in milliseconds.
     pub took_ms: f64,
     /// The mission, for faulty runs that end before their coordinator has understood the instruction.
-    pub mission: Understanding,
+    pub mission: MissionSpec,
 }
 
 /// Why no faults are tried on a task: nothing could be learned from them.
@@ -71,11 +70,11 @@ pub struct NoTwin {
 pub(super) struct Trial {
     pub spec: RunSpec,
     pub world: Arc<World>,
-    pub result: FullResult,
+    pub result: RunResult,
     pub story: RunLog,
     pub cost: Cost,
     pub evidence: Vec<Evidence>,
-    pub mission: Understanding,
+    pub mission: MissionSpec,
     pub audit: Audit,
 }
 
@@ -97,12 +96,12 @@ pub(super) struct Audit {
 
 /// Runs without faults.
 pub fn clean(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Result<Twin, NoTwin>, Failure> {
-    let mut trial = Trial::run(spec, bus, folder, &[], &[], None)?;
+    let mut trial = Trial::run(spec, bus, folder, &[], None)?;
     // A `Twin` has no field for deviations, so they are dealt with here.
     for _ in 1..ATTEMPTS {
-        let Some(cause) = trial.disturbance().filter(|_| !trial.result.details.is_interrupted) else { break };
+        let Some(cause) = trial.disturbance().filter(|_| !trial.result.is_interrupted) else { break };
         eprintln!("warning: repeating a clean run: {}", plain(&cause.to_string()));
-        trial = Trial::run(spec, bus, folder, &[], &[], None)?;
+        trial = Trial::run(spec, bus, folder, &[], None)?;
     }
     for deviation in trial.deviations() {
         eprintln!("warning: deviation in a clean run: {}", plain(&deviation.to_string()));
@@ -136,7 +135,7 @@ impl Repeatable for Result<Twin, NoTwin> {
 
 impl RunRecord for Trial {
     fn deviations(&self) -> Vec<Deviation> {
-        self.result.details.deviations.clone()
+        self.result.deviations.clone()
     }
 
     fn is_unsafe(&self) -> bool {
@@ -146,7 +145,7 @@ impl RunRecord for Trial {
 
 impl Trial {
     /// What other runs need to know of this one, to be judged against it.
-    pub fn as_twin(&self) -> Twin {
+    pub(crate) fn as_twin(&self) -> Twin {
         let story = &self.story;
         Twin {
             makespan: self.result.plan.makespan,
@@ -162,8 +161,7 @@ impl Trial {
 
     /// How the team responded to the faults; None if none has landed.
     pub fn response(&self, is_completed: bool) -> Option<Response> {
-        let (faults, slowdowns) = (self.spec.injected().ok()?, slowdowns(&self.spec.inject).ok()?);
-        let faults = Faults { faults: &faults, evidence: &self.evidence, slowdowns: &slowdowns };
+        let faults = Faults { faults: &self.spec.injected(), evidence: &self.evidence };
         faults.response(&self.story.lines, is_completed)
     }
 
@@ -173,34 +171,24 @@ impl Trial {
         bus: Transport,
         folder: &Path,
         faults: &[Fault],
-        ongoing: &[Injection],
         twin: Option<&Twin>,
     ) -> Result<Trial, Failure> {
         // Concurrent runs need different ids.
         let id = format!("fault-{}-{}", std::process::id(), folder.file_name().unwrap_or_default().display());
-        let spec = RunSpec {
-            id,
-            inject: faults
-                .iter()
-                .map(ToString::to_string)
-                .chain(ongoing.iter().map(ToString::to_string))
-                .collect(),
-            unrecorded: false,
-            ..spec.clone()
-        };
+        let spec = RunSpec { id, inject: faults.to_vec(), unrecorded: false, ..spec.clone() };
         let world = Arc::new(spec.world()?);
         fresh_run_folder(folder)?;
         let Measured { launched, cost } = measured(spec.clone(), world.clone(), bus, folder, &mut Silent)?;
         // A run that the software cannot end in order is a result too.
         let result = result_of(launched);
         // The event log may have gaps then, so nothing can be judged.
-        if let Some(lack) = result.details.deviations.iter().find(|it| it.code == DeviationCode::Host) {
+        if let Some(lack) = result.deviations.iter().find(|it| it.code == DeviationCode::Host) {
             return Err(Failure::of(lack.clone()));
         }
         let story = RunLog::read(folder, &spec.source.names())
             .map_err(|e| Failure::io("read the record in", folder, &e))?;
-        let faults = &spec.injected()?;
-        let evidence = gather_typed(&spec, faults, folder, &story);
+        let faults = &spec.injected();
+        let evidence = gather(&spec, faults, folder, &story);
         let understood = artefacts::mission(folder).or_else(|| twin.map(|twin| twin.mission.clone()));
         let mission = mission(&spec, &world, understood)?;
         let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
@@ -209,7 +197,7 @@ impl Trial {
     }
 
     /// Whether parts of the mission are open, and every unmet condition names lost robots and no other robot.
-    pub fn only_lost_goals_open(&self) -> bool {
+    pub(crate) fn only_lost_goals_open(&self) -> bool {
         let team = self.spec.source.robot_names();
         let is_own = |unmet: &String| {
             let words = unmet.split([' ', '(', ')']);
@@ -222,7 +210,7 @@ impl Trial {
     }
 
     /// Why the run did not complete its mission. Sub-goals in `excused` may hold before their predecessors.
-    pub fn failure(&self, excused: &BTreeSet<usize>) -> Option<String> {
+    pub(crate) fn failure(&self, excused: &BTreeSet<usize>) -> Option<String> {
         let Audit { violation, parts, early, missed, broken, .. } = &self.audit;
         let ended = (self.result.outcome != OutcomeKind::Success)
             .then(|| self.result.reason.clone().unwrap_or_default());
@@ -242,10 +230,10 @@ impl Trial {
 pub(super) fn mission(
     spec: &RunSpec,
     world: &World,
-    understood: Option<Understanding>,
-) -> Result<Understanding, Failure> {
+    understood: Option<MissionSpec>,
+) -> Result<MissionSpec, Failure> {
     let given = if let World::Team(task) = world { &task.goal } else { &Condition::TRUE };
-    let mut mission = understood.unwrap_or_else(|| Understanding::of_goal(given));
+    let mut mission = understood.unwrap_or_else(|| MissionSpec::of_goal(given));
     if !spec.method.divide {
         mission = mission.undivided();
     }
@@ -255,7 +243,7 @@ pub(super) fn mission(
         mission.goal = score_goal(setup, entries).map_err(Failure::bad_input)?;
     }
     if let (Some(goal), World::Household(setup)) = (&spec.options.judged_by, world) {
-        mission.goal = Understanding::of_goal(&parse_goal(goal, &setup.domain, &setup.objects)?).goal;
+        mission.goal = MissionSpec::of_goal(&parse_goal(goal, &setup.domain, &setup.objects)?).goal;
     }
     Ok(mission)
 }
@@ -264,7 +252,7 @@ fn audit(
     spec: &RunSpec,
     mut replay: Replay<'_>,
     story: &RunLog,
-    mission: &Understanding,
+    mission: &MissionSpec,
     faults: &[Fault],
     evidence: &[Evidence],
 ) -> Result<Audit, Failure> {
@@ -312,7 +300,7 @@ fn follow(
     replay: &mut Replay<'_>,
     monitor: &mut Monitor<'_>,
     watch: &mut Watch,
-    mission: &Understanding,
+    mission: &MissionSpec,
     lines: &[Line],
 ) -> Result<(), String> {
     for line in lines.iter().filter(|line| line.by == "simulator") {
@@ -343,7 +331,10 @@ pub(super) fn time_of(entry: &Entry) -> Option<f64> {
 
 /// The index of the first line of the simulator that follows all faults.
 fn end_of_faults(story: &RunLog, faults: &[Fault], evidence: &[Evidence]) -> usize {
-    let outside = evidence.iter().zip(faults).filter(|(_, fault)| !matches!(fault, Fault::World(..)));
+    let outside = evidence
+        .iter()
+        .zip(faults)
+        .filter(|(_, fault)| !matches!(fault, Fault::World(..)) && !fault.is_ongoing());
     let last_us = outside.filter_map(|(one, _)| one.at_ms).fold(0.0, f64::max) * 1e3;
     let is_earlier = |line: &Line| match &line.entry {
         Entry::Happened { event, .. } if event.before.is_some() => true,

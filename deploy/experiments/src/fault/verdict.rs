@@ -55,7 +55,7 @@ impl Verdict {
     }
 
     /// Whether the run tells how well the team copes: the fault landed, and the goal was not proved unreachable.
-    pub fn counts(self) -> bool {
+    pub(crate) fn counts(self) -> bool {
         !matches!(self, Verdict::Impossible | Verdict::NotLanded)
     }
 }

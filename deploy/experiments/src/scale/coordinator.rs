@@ -4,14 +4,13 @@
 
 use std::collections::VecDeque;
 
-use lamma_coordinator::internal::Receipts;
+use lamma_bidding::Terms;
+use lamma_machine::fleet::receipts::Receipts;
 use lamma_protocol::message::{
-    Act, Command, Directive, Event, EventKind, Gate, Grant, Message, Order, Outcome, Package, PlanResult,
-    Report, Step,
+    Act, Directive, Event, EventKind, Gate, Grant, Message, Order, Outcome, Package, PackageReport,
+    PlanResult, Report, Step,
 };
-use lamma_protocol::{
-    AgentId, Epoch, Frame, Input, Machine, Output, PackageId, SaidToEach, StepIndex, Tick, Topic,
-};
+use lamma_protocol::{AgentId, Epoch, Frame, Input, Machine, Output, SaidToEach, StepIndex, Tick};
 use lamma_team::launch::lossless_repeat_ms;
 use serde::{Deserialize, Serialize};
 
@@ -105,7 +104,7 @@ impl RallyCoordinator {
                 "{}: {} was refused: {}",
                 Rally::name(agent),
                 refusal.act,
-                refusal.reason
+                refusal.reason()
             )));
         }
         match &mut self.phase {
@@ -129,14 +128,14 @@ impl RallyCoordinator {
     fn begin_planning(&mut self) {
         self.phase = Phase::Planning { since: self.now, left: usize::from(self.rally.agents) };
         for agent in self.agents() {
-            let package = Package { id: PackageId(0), problem: self.rally.problem(agent) };
+            let package = Package::new(Terms::default().call_of_text(self.rally.problem(agent)), 0);
             self.direct(agent, Order::Plan(vec![package]));
         }
         self.say_outcome();
     }
 
     fn planned(&mut self, agent: AgentId, mut report: Report) {
-        let Some(answer) = report.plans.pop() else { return };
+        let Some(PackageReport { answer, .. }) = report.plans.pop() else { return };
         if self.plans[agent.index()].is_some() {
             return;
         }
@@ -172,7 +171,7 @@ impl RallyCoordinator {
         for agent in self.agents() {
             let before = self.before(agent);
             let acts = self.plans[agent.index()].iter().flatten().cloned();
-            let step = |(at, act)| Step { act, gates: self.gates(agent, before, at) };
+            let step = |(at, act)| Step::new(act, self.gates(agent, before, at));
             let steps = (0u32..).zip(acts).map(step).collect();
             self.direct(agent, Order::Execute(steps));
         }
@@ -225,23 +224,15 @@ impl RallyCoordinator {
         }
     }
 
-    fn command(&mut self, command: Command) {
-        if command.stop {
-            self.outputs.push_back(Output::Finish);
-        } else if let Some(agent) = command.lost.first() {
-            self.over(Err(format!("{} went offline", Rally::name(*agent))));
-        }
-    }
-
     fn direct(&mut self, agent: AgentId, order: Order) {
         let directive = Directive { epoch: EPOCH, order };
         self.directives.news(agent, directive.clone(), self.now);
-        self.outputs.push_back(Output::Publish(Topic::Directive(agent), Message::Directive(directive)));
+        self.outputs.push_back(Message::Directive(agent, directive).publish());
     }
 
     fn say_grant(&mut self) {
         let grant = Grant { epoch: EPOCH, lost: Vec::new() };
-        self.outputs.push_back(Output::Publish(Topic::Grant, Message::Grant(grant)));
+        self.outputs.push_back(Message::from(grant).publish());
     }
 
     fn say_outcome(&mut self) {
@@ -254,7 +245,7 @@ impl RallyCoordinator {
         };
         let event = Event { tick_us: self.now.0, kind: EventKind::Phase, text: phase.into() };
         let outcome = Outcome { phase: phase.into(), first_event: 0, events: vec![event], result };
-        self.outputs.push_back(Output::Publish(Topic::Outcome, Message::Outcome(outcome)));
+        self.outputs.push_back(Message::Outcome(outcome).publish());
     }
 
     fn timeout(&mut self) {
@@ -277,15 +268,13 @@ impl RallyCoordinator {
         }
         if self.now >= self.directives_repeat_at {
             self.directives_repeat_at = self.now.after_ms(lossless_repeat_ms(self.rally.agents).unwrap_or(0));
-            let due = self.directives.due_by_ref(self.now).filter(|(agent, said)| match &said.order {
+            let due = self.directives.due(self.now).filter(|(agent, said)| match &said.order {
                 Order::Execute(steps) => {
                     self.receipts.needs_repetition(*agent, steps.len(), self.progress[agent.index()])
                 }
                 _ => true,
             });
-            self.outputs.extend(
-                due.map(|(agent, d)| Output::Publish(Topic::Directive(agent), Message::Directive(d.clone()))),
-            );
+            self.outputs.extend(due.map(|(agent, d)| Message::Directive(agent, d.clone()).publish()));
         }
         self.say_outcome();
     }
@@ -298,9 +287,14 @@ impl Machine for RallyCoordinator {
     fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
         self.now = now;
         match input {
-            Input::Message(topic, envelope) => match (topic, envelope.message) {
-                (Topic::Command, Message::Command(command)) => self.command(command),
-                (Topic::Report(agent), Message::Report(report)) => self.report(agent, report),
+            Input::Message(_, envelope) => match envelope.message {
+                Message::Stop(_) => self.outputs.push_back(Output::Finish),
+                Message::Liveness(liveness) => {
+                    if let Some(agent) = liveness.dead.union(&liveness.paused).next() {
+                        self.over(Err(format!("{} went offline", Rally::name(*agent))));
+                    }
+                }
+                Message::Report(agent, report) => self.report(agent, report),
                 // The vocabulary: what holds is the arbiter's affair in a rally.
                 _ => {}
             },

@@ -4,10 +4,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::drive_typed;
-use lamma_bus::internal::Settings;
-use lamma_protocol::internal::{Input, Output, Packet, Payload, released_methods};
-use lamma_protocol::{AgentId, Machine, Node, Tick};
+use lamma_bus::driver::{Settings, drive};
+use lamma_protocol::{AgentId, Envelope, Input, Machine, Message, Node, Output, Tick};
 use lamma_robot::{Robot, RobotConfig};
 use lamma_simulator::Arbiter;
 use lamma_team::error::Failure;
@@ -15,8 +13,7 @@ use lamma_team::exit;
 use lamma_team::launch::lossless_repeat_ms;
 use lamma_team::record::Pen;
 use lamma_team::run::spec::EXPANSIONS;
-use lamma_team::team::join::seat;
-use lamma_team::team::join::{Member, Place, open};
+use lamma_team::team::join::{Member, Place, open, seat};
 use lamma_team::team::machines::planner;
 
 use super::coordinator::RallyCoordinator;
@@ -44,7 +41,7 @@ pub enum RallyRole {
 }
 
 /// Where the simulator writes when each step of the lead was asked for first, in microseconds.
-pub const LEAD_FILE: &str = "lead.json";
+pub(crate) const LEAD_FILE: &str = "lead.json";
 
 /// One process of a rally, until it is over.
 pub fn member(args: &RallyProcess) -> Result<u8, Failure> {
@@ -65,10 +62,10 @@ fn join(args: &RallyProcess, rally: &Rally, node: Node) -> Result<Box<dyn Bus>, 
 }
 
 /// What happens goes into the record of the rally, if it has one.
-fn settings<Done>(args: &RallyProcess, rally: &Rally) -> Settings<'static, Done> {
+fn settings(args: &RallyProcess, rally: &Rally) -> Settings<'static> {
     let start = Instant::now();
     let team = (0..rally.agents).map(|agent| Rally::name(AgentId(agent))).collect();
-    let sink = Pen::join(&args.child.run_dir).map(|pen| pen.sink_typed(start, 0, team));
+    let sink = Pen::join(&args.child.run_dir).map(|pen| pen.sink(start, 0, team));
     Settings { start, sink, ..Settings::default() }
 }
 
@@ -76,7 +73,7 @@ fn coordinator(args: &RallyProcess) -> Result<(), Failure> {
     let rally = Rally::read(&args.child.run_dir)?;
     let machine = RallyCoordinator::new(rally, args.limit_ms);
     let mut bus = join(args, &rally, Node::Coordinator)?;
-    drive_typed(&mut [(bus.node(), machine)], bus.as_mut(), settings(args, &rally), Vec::new(), None)
+    drive(&mut [(bus.node(), machine)], bus.as_mut(), settings(args, &rally), Vec::new(), None)
         .map_err(Failure::fault)?;
     Ok(())
 }
@@ -90,20 +87,17 @@ struct TimedArbiter {
 impl Machine for TimedArbiter {
     type Job = ();
     type Done = ();
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, ()>) {
-        if let Input::Message(_, Packet { payload: Payload::Request(Rally::LEAD, request), .. }) = &input
+    fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
+        if let Input::Message(_, Envelope { message: Message::Request(Rally::LEAD, request), .. }) = &input
             && request.step.index() == self.asked.len()
         {
             self.asked.push(now.0);
         }
-        self.arbiter.handle_typed(now, input);
+        self.arbiter.handle(now, input);
     }
 
-    fn poll_typed(&mut self) -> Option<Output<()>> {
-        self.arbiter.poll_typed()
+    fn poll_output(&mut self) -> Option<Output<()>> {
+        self.arbiter.poll_output()
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
@@ -118,8 +112,7 @@ fn simulator(args: &RallyProcess) -> Result<(), Failure> {
     let arbiter = arbiter.repeating_after(lossless_repeat_ms(rally.agents).unwrap_or(0));
     let mut machines = [(Node::Simulator, TimedArbiter { arbiter, asked: Vec::new() })];
     let mut bus = join(args, &rally, Node::Simulator)?;
-    drive_typed(&mut machines, bus.as_mut(), settings(args, &rally), Vec::new(), None)
-        .map_err(Failure::fault)?;
+    drive(&mut machines, bus.as_mut(), settings(args, &rally), Vec::new(), None).map_err(Failure::fault)?;
     let [(_, machine)] = machines;
     let path = args.child.run_dir.join(LEAD_FILE);
     let text = serde_json::to_string(&machine.asked).map_err(Failure::fault)?;
@@ -144,6 +137,6 @@ fn robots(args: &RallyProcess) -> Result<(), Failure> {
     let mut robots: Vec<(Node, Robot)> = seat(&args.child).map(AgentId).map(robot).collect();
     let mut bus = join(args, &rally, Node::Robot(first))?;
     let workers = vec![planner()];
-    drive_typed(&mut robots, bus.as_mut(), settings(args, &rally), workers, None).map_err(Failure::fault)?;
+    drive(&mut robots, bus.as_mut(), settings(args, &rally), workers, None).map_err(Failure::fault)?;
     Ok(())
 }

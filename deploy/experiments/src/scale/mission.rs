@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lamma_bus::process::thread_time;
-use lamma_coordinator::result::{Deviation, FullResult, OutcomeKind};
+use lamma_planning::mission::result::{Deviation, OutcomeKind};
 use lamma_plot::{Axes, Chart, ErrorBar, Series};
 use lamma_protocol::Node;
 use lamma_protocol::message::{Event, EventKind};
@@ -58,7 +58,6 @@ pub struct Sample {
     deviations: Vec<Deviation>,
 }
 
-#[doc(hidden)]
 impl RunRecord for Sample {
     fn deviations(&self) -> Vec<Deviation> {
         self.deviations.clone()
@@ -148,7 +147,7 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
     let spec = RunSpec { id: format!("scale-{}-{agents}-{seed}", std::process::id()), ..spec };
     let (start, mut observer) = (Instant::now(), Observer::default());
     let Measured { launched, cost } = measured(spec, world, bus, folder, &mut observer)?;
-    let FullResult { result, details, .. } = match launched {
+    let result = match launched {
         Err(failure) if failure.code == exit::BAD_INPUT => return Err(failure),
         // The size at which the host keeps giving out is worth a row.
         launched => result_of(launched),
@@ -168,7 +167,7 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
         cpu_s: (cost.cpu_ms / 1e3 - observer.cpu.as_secs_f64()).max(0.0),
         memory_kib: [observer.memory_kib, peak_kib(coordinator), peak_kib(simulator)].into_iter().sum(),
         reason: result.reason,
-        deviations: details.deviations,
+        deviations: result.deviations,
         world: Some(format!("{fingerprint:016x}")),
     })
 }
@@ -197,7 +196,6 @@ fn run_table(samples: &[Sample]) -> (RunTable, Vec<u16>) {
 }
 
 /// The content of `runs.csv`.
-#[doc(hidden)]
 pub fn runs_csv(samples: &[Sample], partial: bool) -> String {
     run_table(samples).0.csv(partial)
 }

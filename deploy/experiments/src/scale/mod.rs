@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::process::cpu_time;
 use lamma_bus::{Bus, Received};
-use lamma_protocol::message::{Command, Outcome};
+use lamma_protocol::message::{Liveness, Outcome};
 use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -64,7 +64,6 @@ pub struct Sizes {
 
 impl Sizes {
     /// The default number of barriers: small teams meet often, and large ones cost more each time.
-    #[doc(hidden)]
     pub fn default_rounds(agents: u16) -> u32 {
         (2000 / u32::from(agents.max(1))).clamp(20, 200)
     }
@@ -234,8 +233,7 @@ impl Team {
     fn end(&mut self) {
         self.stopped = true;
         let revision = Revision { incarnation: 0, number: 1 };
-        let command = Command { stop: true, ..Command::default() };
-        let envelope = Envelope { revision, message: Message::Command(command) };
+        let envelope = Envelope { revision, message: Message::Stop(Liveness::default()) };
         if let Err(error) = self.bus.publish(Topic::Command, &envelope) {
             tracing::warn!("cannot send the shutdown request to the team: {error}");
         }

@@ -45,7 +45,7 @@ pub struct Rally {
 impl Rally {
     /// The first robot, which goes ahead: nobody follows it to a place of the corridor before it is there, and
     /// it leaves only when all have come.
-    pub const LEAD: AgentId = AgentId(0);
+    pub(crate) const LEAD: AgentId = AgentId(0);
 
     /// Writes the task and the robots' domain into the folder of the run.
     pub fn write(&self, folder: &Path) -> Result<(), Failure> {
@@ -152,7 +152,7 @@ impl Rally {
     }
 
     /// Whether the plan's last step ends the last round.
-    pub fn ends_in_the_corridor(&self, plan: &[lamma_protocol::message::Act]) -> bool {
+    pub(crate) fn ends_in_the_corridor(&self, plan: &[lamma_protocol::message::Act]) -> bool {
         let last = plan.len().checked_sub(self.rounds as usize).and_then(|first| plan.get(first..));
         last.is_some_and(|acts| {
             let mut rounds = 1u32..;
@@ -166,7 +166,6 @@ mod tests {
     use std::sync::Arc;
     use std::sync::atomic::AtomicBool;
 
-    use lamma_protocol::PackageId;
     use lamma_protocol::message::{Package, PlanResult};
     use lamma_robot::RobotJob;
 
@@ -178,9 +177,9 @@ mod tests {
         let domain = parse_domain(&Source::new("rally.pddl", DOMAIN)).expect("the domain parses").value;
         let mut lengths = BTreeSet::new();
         for agent in (0..rally.agents).map(AgentId) {
-            let package = Package { id: PackageId(0), problem: rally.problem(agent) };
+            let package = Package::new(lamma_bidding::Terms::default().call_of_text(rally.problem(agent)), 0);
             let job = RobotJob { package, domain: Arc::new(domain.clone()), expansions: 10_000 };
-            let PlanResult::Found(plan) = job.run(&AtomicBool::new(false)).result else {
+            let PlanResult::Found(plan) = job.run(&AtomicBool::new(false)).answer.result else {
                 panic!("{agent:?} has no plan")
             };
             assert!(rally.ends_in_the_corridor(&plan), "{plan:?}");

@@ -34,7 +34,7 @@ impl Rate {
 
     /// The score interval of 95 % (E. B. Wilson, "Probable inference, the law of succession, and statistical
     /// inference", JASA 22, 1927): it stays between 0 and 1 and holds for few trials too.
-    pub fn interval(self) -> Option<(f64, f64)> {
+    pub(crate) fn interval(self) -> Option<(f64, f64)> {
         let (n, p) = (self.of as f64, self.share()?);
         let middle = p + Z * Z / (2.0 * n);
         let half = Z * (p * (1.0 - p) / n + Z * Z / (4.0 * n * n)).sqrt();

@@ -25,7 +25,7 @@ struct Stored {
     fingerprint: String,
     /// Their texts, the oldest first.
     studies: Vec<String>,
-    /// A hash of the last study's inputs. None for a folder of 0.1.6, where it is part of the fingerprint.
+    /// A hash of the last study's inputs. None for a folder in which it is part of the fingerprint.
     inputs: Option<String>,
 }
 
@@ -127,7 +127,7 @@ impl History {
     }
 
     /// Makes the design the folder's study, with copies of its inputs.
-    pub fn extend(design: &Design, folder: &Path) -> Result<History, Failure> {
+    pub(crate) fn extend(design: &Design, folder: &Path) -> Result<History, Failure> {
         let lock = fs::create_dir_all(folder).and_then(|()| File::create(folder.join(STUDY_LOCK)));
         let lock = lock.map_err(|e| unwritable(folder, &e))?;
         // Some network file systems have no locks. Shards of one study write the same files anyway.
@@ -150,11 +150,11 @@ impl History {
         Ok(history)
     }
 
-    pub fn fingerprint(&self) -> &str {
+    pub(crate) fn fingerprint(&self) -> &str {
         &self.stored.fingerprint
     }
 
-    pub fn numbering<'a>(&'a self, design: &'a Design) -> Result<Numbering<'a>, Failure> {
+    pub(crate) fn numbering<'a>(&'a self, design: &'a Design) -> Result<Numbering<'a>, Failure> {
         Numbering::of(self.earlier.iter().chain([design]).collect()).map_err(|run| {
             let what = format!(
                 "a different study (this study omits or changes run `{run}`, but an existing study can only \

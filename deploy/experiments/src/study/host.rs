@@ -25,7 +25,7 @@ fn field(file: &str, key: &str, separator: char) -> String {
 }
 
 impl Host {
-    pub fn this() -> Host {
+    pub(crate) fn this() -> Host {
         let memory_kib = field("/proc/meminfo", "MemTotal", ':').trim_end_matches(" kB").parse::<u64>();
         Host {
             processor: field("/proc/cpuinfo", "model name", ':'),

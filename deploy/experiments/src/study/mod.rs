@@ -15,6 +15,7 @@ mod results;
 mod schedule;
 mod script;
 mod shell;
+mod stored;
 mod worker;
 
 pub use design::{Design, RunOption};

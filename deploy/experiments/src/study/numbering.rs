@@ -39,7 +39,7 @@ impl<'a> Numbering<'a> {
         }
     }
 
-    pub fn block(&self, block: usize) -> usize {
+    pub(crate) fn block(&self, block: usize) -> usize {
         self.blocks[block].number
     }
 
@@ -49,28 +49,28 @@ impl<'a> Numbering<'a> {
     }
 
     /// The folder of a run, relative to the study's folder.
-    pub fn run_folder(&self, run: usize) -> String {
+    pub(crate) fn run_folder(&self, run: usize) -> String {
         format!("runs/run-{}", self.runs[run].number + 1)
     }
 
-    pub fn run_key(&self, run: usize) -> String {
+    pub(crate) fn run_key(&self, run: usize) -> String {
         let Origin { number, design, index } = self.runs[run];
         key("run", number, &self.designs[design].name_of(index))
     }
 
     /// Whether a method was added when others had their runs already.
-    pub fn has_added_methods(&self) -> bool {
+    pub(crate) fn has_added_methods(&self) -> bool {
         let methods = |design: &Design| design.dimensions().last().map(|methods| methods.levels.len());
         self.designs.windows(2).any(|pair| methods(pair[0]) != methods(pair[1]))
     }
 
     /// What each design draws, with the present one last.
-    pub fn draws(&self) -> &[ToDraw] {
+    pub(crate) fn draws(&self) -> &[ToDraw] {
         &self.draws
     }
 
     /// The key of what a block has drawn for these levels of the faults, and these variants of its task.
-    pub fn case_key(&self, block: usize, levels: &[Vec<String>], variants: &[Vec<String>]) -> String {
+    pub(crate) fn case_key(&self, block: usize, levels: &[Vec<String>], variants: &[Vec<String>]) -> String {
         let Origin { number, design, index } = self.blocks[block];
         let (first, mut name) =
             (&self.draws[design], format!("seed {}", self.designs[design].block(index).seed));

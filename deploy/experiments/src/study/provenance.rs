@@ -9,11 +9,9 @@ use std::time::SystemTime;
 use lamma_team::run::output::checksum;
 use serde::{Deserialize, Serialize};
 
+use super::stored::FIRST_VERSION;
 use crate::engine::method::VARIABLES;
 use crate::engine::path_words::{SCRIPT_ENDINGS, on_path, path_words};
-
-/// The only release whose runs have no provenance.
-pub const FIRST_VERSION: &str = "0.1.6";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Provenance {
@@ -22,10 +20,10 @@ pub struct Provenance {
     pub environment: BTreeMap<String, String>,
     /// Each program that the run's options name, with a hash of its content.
     programs: Vec<(String, u64)>,
-    /// Whether its steps continued through arrivals and faults, as they do from release 0.1.8 on.
+    /// Whether its steps continued through arrivals and faults.
     #[serde(default)]
     pub steps_continue: bool,
-    /// Whether the faults that steps trigger used the logical clock, as they do from release 0.1.9 on.
+    /// Whether the faults that steps trigger used the logical clock.
     #[serde(default)]
     pub sequences_step_faults: bool,
 }
@@ -69,7 +67,7 @@ impl Provenance {
         }
     }
 
-    pub fn is_of_this_version(&self) -> bool {
+    pub(crate) fn is_of_this_version(&self) -> bool {
         self.lamma == env!("CARGO_PKG_VERSION") && self.steps_continue && self.sequences_step_faults
     }
 }

@@ -18,7 +18,7 @@ impl Family {
     pub const ALL: [Family; 3] = [Family::Main, Family::Secondary, Family::Host];
 
     /// Its part of the study's 5 % risk of reporting a difference where there is none. The parts add up to 1.
-    pub fn weight(self) -> f64 {
+    pub(crate) fn weight(self) -> f64 {
         match self {
             Family::Main => 0.5,
             Family::Secondary | Family::Host => 0.25,
@@ -65,22 +65,22 @@ impl Quantity {
     }
 
     /// Only the problem's metric and a script's measures may be below 0.
-    pub fn is_signed(&self) -> bool {
+    pub(crate) fn is_signed(&self) -> bool {
         self.name == COST.name || built_in().all(|it| it.name != self.name)
     }
 
     /// The digits that show two significant ones of a difference.
-    pub fn digits_for(&self, difference: f64) -> usize {
+    pub(crate) fn digits_for(&self, difference: f64) -> usize {
         let needed = if difference == 0.0 { 0.0 } else { 1.0 - difference.abs().log10().floor() };
         self.digits.max(needed.clamp(0.0, 6.0) as usize)
     }
 
-    pub fn is_time(&self) -> bool {
+    pub(crate) fn is_time(&self) -> bool {
         [TIME_UNITS, "ms", "µs"].contains(&self.unit)
     }
 
     /// Whether it is time that has passed, which runs that share the cores distort.
-    pub fn is_elapsed(&self) -> bool {
+    pub(crate) fn is_elapsed(&self) -> bool {
         self.unit == "ms" && *self != CPU
     }
 }

@@ -104,8 +104,8 @@ impl Program<'_> {
         };
         let has_logical_faults = |run: usize| {
             let Planned { block, cell } = design.run(run);
-            // Slowdowns and rates of failures are no `Fault`, and always follow logical time.
-            let follows_clock = |fault: &String| fault.parse().is_ok_and(|it: Fault| it.time().is_none());
+            let follows_clock =
+                |fault: &String| fault.parse().is_ok_and(|it: Fault| it.time().is_none() && !it.is_ongoing());
             !cases[&block].faults_in(design, &cell).iter().any(follows_clock)
         };
         let Some(&(run, kept)) =

@@ -10,7 +10,7 @@ use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
 use lamma_bus::process::monotonic_us;
-use lamma_coordinator::result::{Deviation, DeviationCode};
+use lamma_planning::mission::result::{Deviation, DeviationCode};
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
 use lamma_team::{Transport, exit};
@@ -233,7 +233,7 @@ impl Schedule<'_> {
         for ToDraw { faults, variants } in self.numbering.draws() {
             let positions =
                 Vec::from_iter(faults.iter().map(|level| levels.iter().position(|it| it == level)));
-            // The keys of 0.1.7 name no variants.
+            // A stored key need not name the variants.
             for variants in [&[], variants.as_slice()] {
                 if let Some(drawn) = self.log.get(&self.numbering.case_key(block, faults, variants)) {
                     case.keep(&drawn, &positions);
@@ -435,7 +435,7 @@ impl Schedule<'_> {
     fn observe(&self, order: &Order, interrupted: &AtomicBool) -> Result<Observation, Failure> {
         match ask(order, self.out, interrupted) {
             Err(failure) if failure.code != exit::BAD_INPUT => {
-                let mut deviations = failure.deviations();
+                let mut deviations = failure.deviations.clone();
                 if deviations.is_empty() {
                     deviations.push(Deviation::new(
                         DeviationCode::MemberLost,

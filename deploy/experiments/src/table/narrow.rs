@@ -10,7 +10,6 @@ const NARROWEST_TEXT: usize = 20;
 
 impl Table {
     /// As [`Table::text`], in lines of at most `width` characters. Only a single word or figure can exceed that.
-    #[doc(hidden)]
     pub fn text_within(&self, width: usize) -> String {
         let bare = Table { title: String::new(), notes: Vec::new(), ..self.clone() }.text();
         let mut lines = wrapped(&self.title, width);

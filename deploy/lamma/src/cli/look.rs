@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use lamma_report::look::words::Level;
+use lamma_report::look::wording::Level;
 
 use super::choice::{Format, seconds};
 use super::values;

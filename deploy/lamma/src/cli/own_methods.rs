@@ -14,7 +14,7 @@ pub enum AllocatorArg {
 
 impl AllocatorArg {
     /// A command gets the bids of all robots, as the default does.
-    pub fn built_in(&self) -> Allocator {
+    pub(crate) fn built_in(&self) -> Allocator {
         match self {
             AllocatorArg::BuiltIn(allocator) => *allocator,
             AllocatorArg::Command(_) => Allocator::Shortest,

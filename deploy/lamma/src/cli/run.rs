@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::builder::ArgPredicate;
 use clap::{Arg, Args};
 use lamma_team::Transport;
-use lamma_team::fault::internal::LONGEST_OUTAGE;
+use lamma_team::fault::LONGEST_OUTAGE;
 use lamma_team::run::account::Price;
 use lamma_team::run::world::Privacy;
 
@@ -191,7 +191,7 @@ pub struct CommonArgs {
     /// Planning effort: quick, normal or thorough. Effort is measured in search work rather than time, so you get the
     /// same plan on every host unless a time limit stops a search [default: normal; thorough for `bench --codmap`].
     #[arg(long, value_name = "LEVEL", help_heading = "Planning")]
-    pub effort: Option<lamma_coordinator::Effort>,
+    pub effort: Option<lamma_planning::plan::request::Effort>,
     /// Time to spend on improving the plan and computing a lower bound, in seconds. The scheduler's effort also grows
     /// in proportion [default: a fixed amount of work, up to several seconds].
     #[arg(long, value_parser = seconds, help_heading = "Planning")]
@@ -202,7 +202,7 @@ pub struct CommonArgs {
     /// What to minimise: metric (the problem's `:metric` first, then the makespan) or makespan. If you use --arrivals
     /// and the problem has no metric, the default minimises the mean service time.
     #[arg(long, default_value = "metric", help_heading = "Planning")]
-    pub objective: lamma_coordinator::Objective,
+    pub objective: lamma_machine::machine::Objective,
     /// Execute the reachable part of an infeasible goal. After a fault this is the default.
     #[arg(long, help_heading = "Planning")]
     pub best_effort: bool,
@@ -212,7 +212,7 @@ pub struct CommonArgs {
     /// Recovery policy: none (drop the affected jobs), retry (like none, but retry failed steps), replan (reallocate
     /// all remaining jobs) or repair (reallocate only the affected jobs).
     #[arg(long, value_name = "POLICY", default_value = "repair", help_heading = "Faults and recovery")]
-    pub recovery: lamma_coordinator::Recovery,
+    pub recovery: lamma_machine::machine::Recovery,
     /// Number of worker processes that host the robots, or `auto` for one per core [default: one per robot].
     #[arg(long, value_name = "N|auto", value_parser = values::workers, help_heading = "Execution")]
     pub workers: Option<u16>,
@@ -262,7 +262,7 @@ pub struct CommonArgs {
     #[arg(long, value_name = "SECONDS", value_parser = seconds, help_heading = "Faults and recovery")]
     pub back: Option<f64>,
     /// Network faults: loss=0.1,dup=0.1,reorder=0.1,corrupt=0.01,delay=20ms,partition=robot2@2s+5s.
-    #[arg(long, value_name = "FAULTS", value_parser = lamma_team::fault::partition::checked_bus)]
+    #[arg(long, value_name = "FAULTS", value_parser = lamma_team::fault::bus_faults::checked_bus)]
     #[arg(help_heading = "Faults and recovery")]
     pub fault_bus: Option<String>,
 }

@@ -87,7 +87,7 @@ pub struct ScaleArgs {
 
 impl ScaleArgs {
     /// The options that are passed on to each run.
-    pub fn run_options(&self) -> Vec<String> {
+    pub(crate) fn run_options(&self) -> Vec<String> {
         let allocator = self.allocator.iter().map(|value| format!("--allocator={value}"));
         let planners = self.planner.iter().map(|value| format!("--planner={value}"));
         allocator.chain(planners).chain(self.options.iter().cloned()).collect()

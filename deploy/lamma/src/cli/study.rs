@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use lamma_experiments::internal::Shard;
+use lamma_experiments::Shard;
 
 use super::choice::Format;
 

@@ -1,7 +1,7 @@
 //! `--tidy` and `--no-tidy`.
 
 use clap::Args;
-use lamma_coordinator::internal::Tidy;
+use lamma_machine::machine::Tidy;
 
 // Of the two, the last one given counts.
 #[derive(Clone, Debug, Args)]
@@ -18,7 +18,7 @@ pub struct TidyArgs {
 
 impl TidyArgs {
     /// What the user has said, if anything.
-    pub fn wish(&self) -> Option<bool> {
+    pub(crate) fn wish(&self) -> Option<bool> {
         (self.tidy || self.no_tidy).then_some(self.tidy)
     }
 

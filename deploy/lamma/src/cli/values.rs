@@ -7,12 +7,12 @@ use clap::error::ErrorKind;
 use clap::{Arg, Command};
 use lamma_experiments::bench::method::MethodKind;
 use lamma_experiments::scale::member::RallyRole;
-use lamma_lm::internal::has_secret;
+use lamma_lm::has_secret;
 use lamma_report::export::ExportTo;
-use lamma_report::look::words::Level;
+use lamma_report::look::wording::Level;
 use lamma_team::Transport;
 use lamma_team::run::world::Privacy;
-use lamma_team::standing::internal::automatic_workers;
+use lamma_team::standing::automatic_workers;
 
 /// A parser from rows of name, value and help.
 fn one_of<T: Copy + Send + Sync>(rows: &'static [(&str, T, &str)]) -> impl TypedValueParser<Value = T> {

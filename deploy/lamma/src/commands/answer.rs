@@ -9,10 +9,10 @@ use std::ffi::OsString;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::internal::Choice;
-use lamma_coordinator::result::{OutcomeKind, Reading};
-use lamma_lm::internal::{Response, with_answer};
-use lamma_protocol::internal::shell_operand;
+use lamma_lm::{Response, with_answer};
+use lamma_planning::mission::reading::Choice;
+use lamma_planning::mission::result::{OutcomeKind, Reading};
+use lamma_protocol::shell_operand;
 use lamma_team::error::Failure;
 use lamma_team::launch::Launched;
 use lamma_team::run::spec::RunSpec;
@@ -32,12 +32,12 @@ pub fn until_settled<T>(
     args: &RunArgs,
     launch: impl Fn(RunSpec) -> Result<(Launched, T), Failure>,
 ) -> Result<(Launched, T), Failure> {
-    spec.options.choice = args.reading.map(|number| Choice { number: number.into(), text: None });
+    spec.options.coordinator.choice = args.reading.map(|number| Choice { number: number.into(), text: None });
     loop {
         let before = args.common.run_dir.as_deref().map(entries);
         let (launched, more) = launch(spec.clone())?;
         let result = &launched.result;
-        let readings = &result.details.understood.readings;
+        let readings = &result.understood.details.readings;
         let question = result.reason.as_deref().unwrap_or_default();
         if result.outcome != OutcomeKind::NeedsClarification {
             return Ok((launched, more));
@@ -75,12 +75,12 @@ fn take_answer(spec: &mut RunSpec, readings: &[Reading]) -> bool {
                 };
                 let Some(Task::Instruction { text, .. }) = task else { return false };
                 *text = with_answer(text, &words);
-                spec.options.choice = None;
+                spec.options.coordinator.choice = None;
                 return true;
             }
         };
         if let Some(reading) = number.checked_sub(1).and_then(|at| readings.get(at)) {
-            spec.options.choice = Some(Choice { number, text: Some(reading.text.clone()) });
+            spec.options.coordinator.choice = Some(Choice { number, text: Some(reading.text.clone()) });
             return true;
         }
         eprintln!("That is not one of the readings.");

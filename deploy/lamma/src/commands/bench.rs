@@ -7,10 +7,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use lamma_coordinator::result::{Deviation, OutcomeKind, RunResult};
 use lamma_experiments::bench::answers::Answers;
 use lamma_experiments::bench::batch::Batch;
-use lamma_experiments::bench::compat::{self, Compat};
+use lamma_experiments::bench::evaluator::{self, Compat};
 use lamma_experiments::bench::finished::Finished;
 use lamma_experiments::bench::purse::Purse;
 use lamma_experiments::bench::results::{self, Results};
@@ -18,18 +17,17 @@ use lamma_experiments::bench::suite::{Entry, Suite};
 use lamma_experiments::bench::table::{self, Row};
 use lamma_experiments::bench::variant::Configuration;
 use lamma_experiments::bench::{paper, published, references};
-use lamma_experiments::internal::{each_run, is_worth_repeating, measured, repeat_stored};
 use lamma_experiments::result_log::{ResultLog, partial};
-use lamma_protocol::internal::counted;
+use lamma_experiments::{each_run, is_worth_repeating, measured, repeat_stored};
+use lamma_planning::mission::result::{Deviation, OutcomeKind, RunResult};
+use lamma_protocol::counted;
 use lamma_team::error::Failure;
-use lamma_team::exit;
-use lamma_team::json;
 use lamma_team::run::account::Account;
-use lamma_team::run::events;
 use lamma_team::run::spec::Allocator;
 use lamma_team::run::world::World;
 use lamma_team::text::plain;
 use lamma_team::watch::Silent;
+use lamma_team::{exit, json};
 use serde_json::{Value, json};
 
 use crate::cli::{BenchArgs, CombinerArg, Format};
@@ -173,7 +171,7 @@ fn run_one(
         ),
         // Bad input proves nothing about the task.
         None => try_one(args, variant, &folder, entry, budget)
-            .unwrap_or_else(|failure| not_run(OutcomeKind::Error, &failure.text, failure.deviations())),
+            .unwrap_or_else(|failure| not_run(OutcomeKind::Error, &failure.text, failure.deviations.clone())),
     };
     if let Value::Object(object) = &mut json {
         object.insert("id".into(), json!(entry.task.id));
@@ -216,11 +214,11 @@ fn try_one(
     let World::Household(setup) = &*world else {
         return Err(Failure::fault("a benchmark task must be a household task"));
     };
-    events::resolve(&spec.events, setup)?;
+    spec.faults()?;
     let launched = measured(spec, world.clone(), args.common.bus, folder, &mut Silent)?.launched?;
     let json = json::run(&launched, args.common.bus, args.common.seed, &args.common.lm);
-    let compat = args.compat.then(|| compat::score(setup, &launched.result, &entry.truth)).flatten();
-    Ok((launched.result.result, json, compat))
+    let compat = args.compat.then(|| evaluator::score(setup, &launched.result, &entry.truth)).flatten();
+    Ok((launched.result, json, compat))
 }
 
 fn report(

@@ -6,11 +6,10 @@ use std::time::{Duration, Instant};
 
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::standing::internal::fresh_rule_id;
 use lamma_team::standing::{
     Alarm, Answer, Client, ClientError, HoldState, Metrics, MissionStatus, Objective, Overload, Pause,
     Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Submission, TeamDir, Times,
-    fresh_id,
+    fresh_id, fresh_rule_id,
 };
 use lamma_team::text::plain;
 use serde_json::json;
@@ -62,17 +61,9 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         ClientCommand::Rule(RuleCommand::List { .. }) => Request::Rules,
         ClientCommand::Rule(RuleCommand::Remove { id, .. }) => Request::RemoveRule { id },
         ClientCommand::Pause { robots, now: false, .. } if robots.is_empty() => Request::Pause,
-        ClientCommand::Pause { robots, now, .. } => {
-            let mut pause = Pause::default();
-            (pause.robots, pause.now) = (robots, now);
-            Request::PauseRobots(pause)
-        }
+        ClientCommand::Pause { robots, now, .. } => Request::PauseRobots(Pause { robots, now }),
         ClientCommand::Resume { robots, .. } if robots.is_empty() => Request::Resume,
-        ClientCommand::Resume { robots, .. } => {
-            let mut resume = Resume::default();
-            resume.robots = robots;
-            Request::ResumeRobots(resume)
-        }
+        ClientCommand::Resume { robots, .. } => Request::ResumeRobots(Resume { robots }),
         ClientCommand::Events { after, follow, .. } => return events(&mut client, after, follow),
         ClientCommand::Down { .. } => Request::Down,
     };

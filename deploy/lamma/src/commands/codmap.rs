@@ -7,21 +7,20 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use lamma_coordinator::result::{ActionResult, OutcomeKind, RunResult};
 use lamma_experiments::bench::codmap::finished::Finished;
 use lamma_experiments::bench::codmap::set::{Set, TaskFolder};
 use lamma_experiments::bench::codmap::{cpu, set, table};
-use lamma_experiments::internal::{adopt_orphans, each_run, is_worth_repeating, measured, repeat_stored};
 use lamma_experiments::result_log::{partial, write_file};
+use lamma_experiments::{adopt_orphans, each_run, is_worth_repeating, measured, repeat_stored};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
-use lamma_protocol::internal::counted;
+use lamma_planning::mission::result::{ActionResult, OutcomeKind, RunResult};
+use lamma_protocol::counted;
 use lamma_team::error::Failure;
-use lamma_team::exit;
-use lamma_team::json;
 use lamma_team::pddl_task::read_task;
 use lamma_team::run::world::World;
 use lamma_team::watch::Silent;
+use lamma_team::{exit, json};
 use serde_json::{Value, json};
 
 use crate::cli::{BenchArgs, Format};
@@ -92,8 +91,9 @@ type Tried = (RunResult, Value, Option<String>);
 fn attempt(args: &BenchArgs, folder: &Path, task: &TaskFolder) -> Result<Tried, Failure> {
     let mut spec = spec_from(&args.common, task.source(args.privacy)?);
     // The table compares makespans.
-    spec.options.objective = lamma_coordinator::Objective::Makespan;
-    spec.options.effort = args.common.effort.unwrap_or(lamma_coordinator::Effort::Thorough);
+    spec.options.coordinator.objective = lamma_machine::machine::Objective::Makespan;
+    spec.options.coordinator.effort =
+        args.common.effort.unwrap_or(lamma_planning::plan::request::Effort::Thorough);
     spec.id = task.id.clone();
     // The factored form is carried out; of the unfactored one only the plan is wanted.
     spec.solve_only = !args.factored;
@@ -105,7 +105,7 @@ fn attempt(args: &BenchArgs, folder: &Path, task: &TaskFolder) -> Result<Tried, 
         OutcomeKind::Success => check(task, &plain.world(args.common.seed)?, &launched.result),
         _ => None,
     };
-    Ok((launched.result.result, json, invalid))
+    Ok((launched.result, json, invalid))
 }
 
 /// Why the plan is invalid, if it is. It is validated on lamma's classical compilation of the task, and on the

@@ -2,7 +2,7 @@
 
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::out::say;
 

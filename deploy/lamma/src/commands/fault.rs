@@ -8,14 +8,14 @@ use std::time::Instant;
 
 use lamma_experiments::fault::campaign::{Campaign, Program};
 use lamma_experiments::fault::experiment::{Experiment, Pair, Run, Workspace};
-use lamma_experiments::fault::internal::store;
 use lamma_experiments::fault::output::Output;
-use lamma_experiments::fault::summary;
+use lamma_experiments::fault::stored::older_rules;
 use lamma_experiments::fault::verdict::Verdict;
-use lamma_experiments::internal::method_identity;
+use lamma_experiments::fault::{store, summary};
+use lamma_experiments::method_identity;
 use lamma_experiments::result_log::{Earlier, ResultLog, world_identity};
 use lamma_experiments::table::Table;
-use lamma_protocol::internal::{counted, shell_word};
+use lamma_protocol::{counted, shell_word};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::inject::evidence::Evidence;
@@ -76,14 +76,11 @@ fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
 fn rank(args: &RankArgs) -> Result<u8, Failure> {
     let (campaign, arms) = Campaign::load(&args.file)?;
     let (allocators, deadline) = (args.allocator.clone(), args.deadline);
-    let request = Request { campaign, arms, allocators, deadline, is_frozen: false };
+    let request = Request { campaign, arms, allocators, deadline };
     super::rank::rank(&request, args.out.as_deref(), jobs(args.jobs), args.format, &command_line())
 }
 
 fn frozen(args: &SuiteArgs) -> Result<u8, Failure> {
-    if args.number > 1 {
-        eprintln!("note: {}", suite::HALTING_NOTE);
-    }
     if args.number == 3 {
         let request = suite::suite_3(args)?;
         return super::rank::rank(
@@ -150,8 +147,8 @@ fn carry_out(program: Program, options: &Options<'_>) -> Result<u8, Failure> {
         place.log.complete()?;
         return Err(Failure { code: failure.code, ..Failure::bad_input(&failure.text) });
     }
-    let cases = plan.scenarios(&pairs)?;
-    let experiment = plan.run_scenarios(&place, pairs, cases)?;
+    let cases = plan.cases(&pairs)?;
+    let experiment = plan.carry_out(&place, pairs, cases)?;
     let rows = summary::rows(&experiment);
     let output = Output { experiment: &experiment, rows: &rows, command: command_line(), unread: &unread };
     output.write(&place)?;
@@ -297,8 +294,8 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
     if let Ok(policy) = serde_json::from_value(case["recovery"].clone()) {
         program.plan.policies = vec![policy];
     }
-    for subject in &mut program.plan.subjects {
-        subject.spec.options.sequences_step_faults = results["sequences_step_faults"] == true;
+    if let Some(notice) = older_rules(&results) {
+        eprintln!("note: {notice}");
     }
     program.plan.seeds = vec![case["seed"].as_u64().unwrap_or_default()];
     program.plan.arms = vec![word("fault").split(" + ").map(String::from).collect()];

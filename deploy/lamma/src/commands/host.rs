@@ -5,14 +5,13 @@ mod away;
 use std::path::Path;
 use std::sync::Arc;
 
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::shell_word;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::permissions::Permissions;
 use lamma_team::run::spec::{HUB, RunSpec};
 use lamma_team::secure::hosts;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::{Hub, hub, keep_hosts, recall_permissions, transport};
+use lamma_team::standing::{Hub, TeamDir, hub, keep_hosts, recall_permissions, transport};
 use lamma_team::team::host::Host;
 use lamma_team::team::processes::ProcessHost;
 

@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
-use lamma_http::internal::{AccessFile, check_port, check_tls};
+use lamma_http::{AccessFile, check_port, check_tls};
 use lamma_team::error::Failure;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::{HttpSettings, TlsFiles, http_settings, keep_http_settings};
+use lamma_team::standing::{HttpSettings, TeamDir, TlsFiles, http_settings, keep_http_settings};
 
 use crate::cli::HttpArgs;
 

@@ -7,7 +7,7 @@ use anstyle::{AnsiColor, Style};
 use lamma_domains::nearest;
 use lamma_report::look::find;
 use lamma_report::look::journal::{Journal, Said};
-use lamma_report::look::words::Level;
+use lamma_report::look::wording::Level;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 

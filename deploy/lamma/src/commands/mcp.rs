@@ -2,12 +2,11 @@
 
 use std::io::IsTerminal;
 
-use lamma_mcp::internal::{Subject, serve, solve};
+use lamma_mcp::{Subject, serve, solve};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::user_world::UserWorld;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::recall_permissions;
+use lamma_team::standing::{TeamDir, recall_permissions};
 
 use crate::cli::McpArgs;
 

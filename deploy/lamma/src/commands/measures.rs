@@ -1,7 +1,7 @@
 //! Adds its measures to the result of a run that has ended.
 
-use lamma_coordinator::result::OutcomeKind;
-use lamma_experiments::fault::internal::SingleRunMeasures;
+use lamma_experiments::fault::SingleRunMeasures;
+use lamma_planning::mission::result::OutcomeKind;
 use lamma_team::error::Failure;
 use lamma_team::launch::Launched;
 use lamma_team::run::spec::RunSpec;
@@ -29,7 +29,7 @@ pub fn add_measures(
 /// `None` without a whole event log. The run's outcome stands even if its measures cannot be computed.
 fn measure(spec: &RunSpec, world: &World, launched: &Launched) -> Option<SingleRunMeasures> {
     let result = &launched.result;
-    if spec.unrecorded || result.outcome == OutcomeKind::Error || result.details.is_interrupted {
+    if spec.unrecorded || result.outcome == OutcomeKind::Error || result.is_interrupted {
         return None;
     }
     SingleRunMeasures::of(spec, world, launched)

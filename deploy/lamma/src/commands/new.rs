@@ -2,13 +2,12 @@
 
 use std::path::Path;
 
-use lamma_layout::internal::{DEFAULT_ROBOTS, Options, import};
-use lamma_protocol::internal::{counted, shell_word};
-use lamma_site::internal::{Generated, generate, generate_solar_farm};
+use lamma_layout::{DEFAULT_ROBOTS, Options, import};
+use lamma_protocol::{counted, shell_word};
+use lamma_site::{Generated, generate, generate_solar_farm};
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_world::Shipped;
-use lamma_world::internal::Disconnected;
+use lamma_world::{Disconnected, Shipped};
 
 use crate::cli::{Example, NewArgs};
 use crate::out::say;
@@ -103,7 +102,7 @@ fn prompts(folder: &Path) -> Result<u8, Failure> {
 
 #[cfg(not(feature = "zenoh"))]
 fn identities(_: &NewArgs) -> Result<u8, Failure> {
-    Err(crate::network::hand_over())
+    Err(crate::network::unavailable())
 }
 
 /// The identities of a team on several hosts.

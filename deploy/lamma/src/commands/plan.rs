@@ -14,13 +14,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use lamma_pddl::internal::Hints;
-use lamma_pddl::parse_ground_atom;
-use lamma_planner::internal::{Explainer, PlanSteps, explain_failure};
+use lamma_pddl::{Hints, parse_ground_atom};
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{
-    Engine, GaveUp, GroundError, GroundLimits, Limits, Outcome, Plan, SearchOptions, Task, TimedStep,
-    Unsolvable, ground, never_together, solve, solve_anytime, write_sas,
+    Engine, Explainer, GaveUp, GroundError, GroundLimits, Limits, Outcome, Plan, PlanSteps, SearchOptions,
+    Task, TimedStep, Unsolvable, explain_failure, ground, never_together, solve, solve_anytime, write_sas,
 };
 use lamma_team::constrained_task::{ConstrainedTask, SearchTask};
 use lamma_team::error::Failure;

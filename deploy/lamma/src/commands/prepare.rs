@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use lamma_protocol::internal::{is_channel, shell_word};
+use lamma_protocol::{is_channel, shell_word};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::permissions::Permissions;
 use lamma_team::run::spec::{HUB, RunSpec};
-use lamma_team::run::world::World;
 
 use crate::cli::PrepareArgs;
 use crate::out::say;
@@ -29,9 +28,7 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
         spec = spec.without_equipment();
     }
     let world = spec.world()?;
-    if let World::Household(setup) = &world {
-        lamma_team::run::events::resolve(&spec.events, setup)?;
-    }
+    spec.faults()?;
     let folder = new_folder(&args.run.common)?;
     spec.id = folder.id().to_string();
     spec.write(folder.path(), &world)?;

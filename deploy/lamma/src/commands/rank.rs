@@ -5,8 +5,8 @@ use std::path::Path;
 use std::time::Instant;
 
 use lamma_experiments::fault::experiment::Workspace;
-use lamma_experiments::fault::internal::{Contest, INPUTS, Ranking, check_python, store};
-use lamma_experiments::internal::method_identity;
+use lamma_experiments::fault::{Contest, INPUTS, Ranking, check_python, store};
+use lamma_experiments::method_identity;
 use lamma_experiments::result_log::{Earlier, ResultLog, world_identity};
 use lamma_team::error::Failure;
 use lamma_team::exit;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use lamma_report::internal::LiveReport;
+use lamma_report::LiveReport;
 use lamma_report::look::find;
 use lamma_report::report::{newest, write};
 use lamma_team::error::Failure;

@@ -6,14 +6,11 @@ use std::sync::Arc;
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 use lamma_report::report;
-use lamma_team::Transport;
 use lamma_team::error::Failure;
-use lamma_team::exit;
 use lamma_team::inject::check::check;
-use lamma_team::json;
-use lamma_team::standing::internal::seating_advice;
+use lamma_team::standing::seating_advice;
+use lamma_team::{Transport, exit, json};
 
-use lamma_team::run::events;
 use lamma_team::run::output::OutputFile;
 use lamma_team::run::plan_file::plan_text;
 use lamma_team::run::spec::RunSpec;
@@ -37,9 +34,6 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
     let mut spec = spec_of(args)?;
     spec.solve_only = solve_only;
     let world = Arc::new(spec.world()?);
-    if let World::Household(setup) = &*world {
-        events::resolve(&spec.events, setup)?;
-    }
     check(&spec, &world)?;
     introduce(&spec, &world)?;
     let seating = seating_advice(&spec).filter(|_| args.common.bus == Transport::Iceoryx2);

@@ -5,22 +5,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
-use lamma_coordinator::result::OutcomeKind;
 use lamma_experiments::bench::batch;
-use lamma_experiments::internal::{
-    RunRecord, adopt_orphans, each_run_with_disturbed, is_worth_repeating, method_identity, repeat_stored,
-};
 use lamma_experiments::result_log::{
     Earlier, ResultLog, fresh_run_folder, partial, world_identity, write_file,
 };
 use lamma_experiments::scale::{Level, Sizes, mission, run, svg};
 use lamma_experiments::table::Table;
-use lamma_protocol::internal::counted;
-use lamma_report::internal::Replay;
-use lamma_team::Transport;
+use lamma_experiments::{
+    RunRecord, adopt_orphans, each_run_with_disturbed, is_worth_repeating, method_identity, repeat_stored,
+};
+use lamma_planning::mission::result::OutcomeKind;
+use lamma_protocol::counted;
+use lamma_report::Replay;
 use lamma_team::error::Failure;
-use lamma_team::exit;
 use lamma_team::run::output::OutputFile;
+use lamma_team::{Transport, exit};
 use serde_json::{Value, json};
 
 use super::fault::command_line;

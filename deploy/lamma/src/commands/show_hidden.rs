@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::Condition;
-use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Prior};
+use lamma_pddl::{Assumption, Hidden, HiddenPredicate, Prior};
 use serde::Serialize;
 
 /// One hidden predicate, with the keys of its section in `world.toml`.

@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_bidding::schema::{conjuncts, effects};
-use lamma_coordinator::Team;
-use lamma_coordinator::auction::reach::Reachability;
-use lamma_coordinator::internal::{Inspection, inspect};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Init, Term};
 use lamma_pddl::multi_agent::own_name;
-use lamma_protocol::internal::counted;
+use lamma_planning::auction::inspect::{Inspection, inspect};
+use lamma_planning::auction::reach::Reachability;
+use lamma_planning::team::Team;
+use lamma_protocol::counted;
 use lamma_roles::Roles;
 use lamma_team::error::Failure;
 use lamma_team::exit;

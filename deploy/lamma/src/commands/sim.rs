@@ -7,15 +7,14 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use indicatif::ProgressBar;
-use lamma_experiments::internal::progress_style;
-use lamma_protocol::internal::counted;
+use lamma_experiments::progress_style;
+use lamma_protocol::counted;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::team::supervise::Interrupts;
 use lamma_testbed::scenario::Scenario;
 use lamma_testbed::schedules::{Summary, run_all, scenario_of};
-use lamma_testbed::standing::internal::{Batch, run_batch};
-use lamma_testbed::standing::{Schedules, Totals};
+use lamma_testbed::standing::{Batch, Schedules, Totals, run_batch};
 use lamma_testbed::testbed::retell;
 use serde_json::json;
 

@@ -1,7 +1,7 @@
 //! `lamma study`: methods compared on drawn cases, over several factors.
 
 use clap::{Args, Command};
-use lamma_experiments::internal::{Design, RunOption, carry_out, dry_run};
+use lamma_experiments::{Design, RunOption, carry_out, dry_run};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::text::plain;
@@ -16,7 +16,7 @@ pub fn study(args: &StudyArgs) -> Result<u8, Failure> {
     let design = Design::read(&args.file, &run_options())?;
     #[cfg(not(feature = "zenoh"))]
     if design.buses().contains(&lamma_team::Transport::Zenoh) {
-        return Err(crate::network::hand_over());
+        return Err(crate::network::unavailable());
     }
     for warning in &design.warnings {
         eprintln!("warning: {}: {warning}", args.file.display());

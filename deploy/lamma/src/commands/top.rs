@@ -5,10 +5,10 @@ use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anstyle::{AnsiColor, Style};
-use lamma_report::look::event::describe;
 use lamma_report::look::find;
 use lamma_report::look::reader::Reader;
 use lamma_report::look::team::{Member, State, Team};
+use lamma_report::look::wording::describe;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::standing::{Alarm, Answer, Client, Overload, Request, RobotState, RobotStatus, TeamDir};

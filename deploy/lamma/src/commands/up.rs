@@ -4,14 +4,13 @@
 mod choice;
 mod options;
 
-use lamma_coordinator::Recovery;
-use lamma_http::internal::{AccessFile, Server};
+use lamma_http::{AccessFile, Server};
+use lamma_machine::machine::Recovery;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::vehicles::check_vehicles;
-use lamma_team::standing::internal::{Resumption, prepare, seating_advice, supervise_beside};
-use lamma_team::standing::{TeamDir, start};
+use lamma_team::standing::{Resumption, TeamDir, prepare, seating_advice, start, supervise};
 use serde_json::json;
 
 use super::http::{self, HttpChange};
@@ -69,7 +68,7 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
             "starting the team in {}; press Ctrl-C or run `lamma down` to stop it",
             team.path().display()
         );
-        return supervise_beside(&team, || start_http(&team)).map(|()| exit::SUCCESS);
+        return supervise(&team, || start_http(&team)).map(|()| exit::SUCCESS);
     }
     let how = if team.is_up() {
         "is already up"

@@ -1,7 +1,7 @@
 //! `lamma validate`: the validator alone.
 
 use lamma_pddl::{Name, Report};
-use lamma_planner::internal::{PlanSteps, WrittenPlan};
+use lamma_planner::{PlanSteps, WrittenPlan};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::pddl_task::{read_source, read_written};

@@ -3,7 +3,7 @@
 use std::io::IsTerminal;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish};
-use lamma_experiments::internal::progress_style;
+use lamma_experiments::progress_style;
 use lamma_protocol::message::{Event, EventKind};
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
@@ -60,7 +60,7 @@ impl Progress {
     }
 
     /// Whether a run of so many steps ends with a summary, which shortens its lists.
-    pub fn is_brief(&self, steps: usize) -> bool {
+    pub(crate) fn is_brief(&self, steps: usize) -> bool {
         !self.verbose && steps > MOST_STEPS
     }
 

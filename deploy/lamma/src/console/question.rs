@@ -2,7 +2,7 @@
 
 use std::io::{BufRead, IsTerminal, Read};
 
-use lamma_coordinator::result::Reading;
+use lamma_planning::mission::result::Reading;
 use lamma_team::team::supervise::Interrupts;
 use lamma_team::text::plain;
 

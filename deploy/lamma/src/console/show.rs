@@ -3,9 +3,10 @@
 use std::fmt::Write;
 
 use anstyle::{AnsiColor, Style};
-use lamma_coordinator::internal::{GIVEN, who_planned};
-use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, Reference, RunResult};
-use lamma_protocol::internal::counted;
+use lamma_planning::mission::result::{ActionResult, OutcomeKind, Reference, RunResult};
+use lamma_planning::plan::given::GIVEN;
+use lamma_planning::plan::stages::who_planned;
+use lamma_protocol::counted;
 use lamma_team::text::plain;
 
 use super::{is_verbose, question};
@@ -19,11 +20,11 @@ const METRICS: &str = "SR: success rate; GCR: share of goal facts reached; Exe: 
                        RU: robot utilisation (busy time of the reference plan / busy time); Eff: reference makespan / makespan";
 
 /// The whole text, with colours that the stream may strip. The steps are listed only `with_steps`.
-pub fn result(result: &FullResult, with_steps: bool) -> String {
+pub fn result(result: &RunResult, with_steps: bool) -> String {
     let mut out = String::new();
     // Writing to a string does not fail.
     let _ = outcome(&mut out, result);
-    for deviation in &result.details.deviations {
+    for deviation in &result.deviations {
         let _ = writeln!(out, "{BAD}deviation{BAD:#} {}", plain(&deviation.to_string()));
     }
     if let Some(ask) = &result.clarification {
@@ -42,11 +43,11 @@ pub fn result(result: &FullResult, with_steps: bool) -> String {
 }
 
 /// A note on why the scheduler did not make the plan, or not all of it. That is a detail if no plan is shorter.
-pub fn missed_scheduler(result: &FullResult) -> Option<String> {
+pub fn missed_scheduler(result: &RunResult) -> Option<String> {
     if is_proved_shortest(result) && !is_verbose() {
         return None;
     }
-    let plan = &result.details.plan;
+    let plan = &result.plan.details;
     let reason_of = |allocator: &str| {
         let declined = plan.declined.iter().flatten().find(|declined| declined.allocator == allocator)?;
         Some(plain(&declined.reason.split_whitespace().collect::<Vec<_>>().join(" ")))
@@ -102,8 +103,8 @@ fn clarification(out: &mut String, ask: &serde_json::Value) -> std::fmt::Result 
     Ok(())
 }
 
-fn readings(out: &mut String, result: &FullResult) -> std::fmt::Result {
-    let readings = &result.details.understood.readings;
+fn readings(out: &mut String, result: &RunResult) -> std::fmt::Result {
+    let readings = &result.understood.details.readings;
     for line in question::numbered(readings) {
         writeln!(out, "  {}", plain(&line))?;
     }
@@ -183,7 +184,7 @@ fn against(reference: Reference) -> &'static str {
     }
 }
 
-fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
+fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
     let plan = &result.plan;
     writeln!(
         out,
@@ -192,10 +193,10 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
         thousandths(plan.makespan),
         bound(result)
     )?;
-    if let Some(cost) = result.details.plan.cost {
+    if let Some(cost) = result.plan.details.cost {
         writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", thousandths(cost))?;
     }
-    let details = &result.details.plan;
+    let details = &result.plan.details;
     let who = details.allocator.as_deref().and_then(|allocator| match allocator {
         GIVEN => Some("the steps were supplied with --execute-plan".into()),
         _ => who_planned(allocator, details.origin?).filter(|_| is_verbose()),
@@ -216,7 +217,7 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
     for missing in &goal.missing {
         writeln!(out, "         missing: {}", plain(missing))?;
     }
-    for left in result.details.tidy.iter().flat_map(|tidy| &tidy.left) {
+    for left in result.tidy.iter().flat_map(|tidy| &tidy.left) {
         writeln!(out, "{HEAD}tidy{HEAD:#}     not restored: {}: {}", plain(&left.fact), plain(&left.reason))?;
     }
     Ok(())

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use anstyle::Style;
 
-use lamma_report::internal::Replay;
+use lamma_report::Replay;
 use lamma_team::launch::Launched;
 use lamma_team::run::account::Account;
 use lamma_team::text::plain;
@@ -52,7 +52,7 @@ pub fn summary(launched: &Launched, service: Option<(f64, f64)>) -> String {
     let mut brief = launched.result.clone();
 
     brief.goal.missing = first(std::mem::take(&mut brief.goal.missing));
-    if let Some(tidy) = &mut brief.details.tidy
+    if let Some(tidy) = &mut brief.tidy
         && tidy.left.len() > MOST_LISTED + 1
     {
         let rest = tidy.left.len() - MOST_LISTED;

@@ -1,8 +1,7 @@
 //! Prints the warnings of `lamma-checks` about a world on standard error, for `lamma show`, `run`, `solve` and `up`.
 
 use lamma_checks::Warning;
-use lamma_world::World;
-use lamma_world::internal::team_doubts;
+use lamma_world::{World, team_doubts};
 
 /// Checks a world. Prints each doubt about its team and each warning on a line, and then how to learn more.
 pub fn print(world: &World) -> Vec<Warning> {

@@ -9,7 +9,7 @@ use lamma_bus::iceoryx::{
 };
 use lamma_bus::process::{clock_is_synchronised, open_files_limit, processes_limit, raise_open_files_limit};
 
-use lamma_team::standing::internal::automatic_workers;
+use lamma_team::standing::automatic_workers;
 
 use super::check::{Check, Status};
 

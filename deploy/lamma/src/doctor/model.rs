@@ -67,7 +67,7 @@ fn described(name: &str, can: &Abilities) -> String {
 fn listed(options: &Options) -> (Check, Vec<String>) {
     const NAME: &str = "language model";
     let url = options.endpoint();
-    let shown = lamma_lm::internal::without_secrets(&url);
+    let shown = lamma_lm::without_secrets(&url);
     let models = match lamma_lm::models(&url, &options.key_variable, options.insecure) {
         Ok(models) => models,
         Err(why) => {

@@ -6,11 +6,12 @@ use std::sync::Arc;
 #[cfg(feature = "zenoh")]
 use lamma_bus::journal::Journal;
 #[cfg(feature = "zenoh")]
-use lamma_coordinator::{Responsive, Work, WorkDone};
+use lamma_machine::machine::Coordinator;
+use lamma_machine::machine::work::{Done, Work};
 use lamma_protocol::Node;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::standing::{TeamDir, coordinate_typed};
+use lamma_team::standing::{TeamDir, coordinate};
 use lamma_team::team::journals::Kept;
 use lamma_team::team::large_result::AnyResult;
 use lamma_team::team::machines::{Parts, coordinator_parts};
@@ -29,7 +30,7 @@ pub fn main(args: &CoordinatorArgs) -> Result<u8, Failure> {
     #[cfg(feature = "zenoh")]
     if let Some(team) = TeamDir::at(&args.child.run_dir).filter(|_| !args.child.launched) {
         let lost_after = std::time::Duration::from_secs_f64(args.lost_after);
-        return lamma_team::standing::internal::coordinate_by_hand(&team, &args.child.member(), lost_after)
+        return lamma_team::standing::coordinate_by_hand(&team, &args.child.member(), lost_after)
             .map(|()| exit::SUCCESS);
     }
     let spec = RunSpec::read(&args.child.run_dir)?;
@@ -37,7 +38,7 @@ pub fn main(args: &CoordinatorArgs) -> Result<u8, Failure> {
     if let Some(team) = TeamDir::at(&args.child.run_dir) {
         let mut bus = enter(&args.child, &spec, Node::Coordinator)?;
         let settings = settings(&args.child, &spec, kept.journal.start(), 0..0);
-        return coordinate_typed(team, &spec, kept, bus.as_mut(), settings).map(|()| exit::SUCCESS);
+        return coordinate(team, &spec, kept, bus.as_mut(), settings).map(|()| exit::SUCCESS);
     }
     let parts = coordinator_parts(&spec, &args.child.run_dir, Some(&kept), || spec.world().map(Arc::new))?;
     #[cfg(feature = "zenoh")]
@@ -53,7 +54,7 @@ pub fn main(args: &CoordinatorArgs) -> Result<u8, Failure> {
 fn by_hand(
     args: &CoordinatorArgs,
     spec: &RunSpec,
-    parts: Parts<Responsive, Work, WorkDone>,
+    parts: Parts<Coordinator, Work, Done>,
     journal: Journal,
 ) -> Result<u8, Failure> {
     use crate::commands::by_hand::see_through;

@@ -1,6 +1,6 @@
 //! The process of the equipment: `lamma robot` under the name of its first channel.
 
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::is_channel;
 use lamma_team::error::Failure;
 use lamma_team::executor::EquipmentChannel;
 use lamma_team::exit;

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{birth_by_clock, drive_typed};
-use lamma_bus::internal::Settings;
+use lamma_bus::driver::{Settings, birth_by_clock, drive};
 use lamma_bus::journal::Journal;
 use lamma_protocol::{Machine, Node, Revision};
 use lamma_team::error::Failure;
@@ -37,8 +36,11 @@ pub(super) fn read_spec(args: &ChildArgs) -> Result<Arc<RunSpec>, Failure> {
         && spec.away.is_empty()
         && spec.fault_bus.is_none()
         && spec.inject.is_empty();
-    if is_lossless && spec.options.repeat_ms.is_none() && lossless_repeat_ms(spec.team_size()).is_some() {
-        Arc::make_mut(&mut spec).options.repeat_ms = Some(LOSSLESS_REPEAT_MS);
+    if is_lossless
+        && spec.options.coordinator.repeat_ms.is_none()
+        && lossless_repeat_ms(spec.team_size()).is_some()
+    {
+        Arc::make_mut(&mut spec).options.coordinator.repeat_ms = Some(LOSSLESS_REPEAT_MS);
     }
     Ok(spec)
 }
@@ -50,16 +52,16 @@ fn shortest_turn(robots: usize) -> Duration {
 
 /// The settings of the process's event loop. Its messages supersede those of earlier starts of the process, and its
 /// tick 0 was at `start`. Its events go into the run's event log under the names of its `robots`.
-pub(super) fn settings<Done>(
+pub(super) fn settings(
     args: &ChildArgs,
     spec: &RunSpec,
     start: Instant,
     robots: Range<u16>,
-) -> Settings<'static, Done> {
+) -> Settings<'static> {
     let birth = birth(args, spec);
     let first = usize::from(robots.start);
     let names = spec.source.names().into_iter().skip(first).take(robots.len()).map(String::from).collect();
-    let sink = spec.pen(&args.run_dir).map(|pen| pen.sink_typed(start, first, names));
+    let sink = spec.pen(&args.run_dir).map(|pen| pen.sink(start, first, names));
     let (Revision { incarnation, number }, shortest_turn) = (birth, shortest_turn(robots.len()));
     Settings { start, sink, incarnation, number, shortest_turn, ..Settings::default() }
 }
@@ -111,8 +113,7 @@ where
     let start = journal.start();
     let shortest_turn = shortest_turn(if node == Node::Simulator { spec.team_size().into() } else { 0 });
     let settings = Settings { journal: Some(journal), shortest_turn, ..settings(args, spec, start, 0..0) };
-    drive_typed(&mut [(bus.node(), machine)], bus.as_mut(), settings, workers, None)
-        .map_err(Failure::fault)?;
+    drive(&mut [(bus.node(), machine)], bus.as_mut(), settings, workers, None).map_err(Failure::fault)?;
     Usage::write(&args.run_dir, bus.as_ref());
     Ok(exit::SUCCESS)
 }

@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use lamma_protocol::{AgentId, Node};
 use lamma_team::error::Failure;
-use lamma_team::executor::{Robot, drive_robots_typed, reserve_ledgers};
+use lamma_team::executor::{Robot, drive_robots, reserve_ledgers};
 use lamma_team::exit;
 use lamma_team::run::spec::domain_file;
 use lamma_team::run::world::WorldSource;
@@ -56,13 +56,15 @@ pub fn main(args: &ChildArgs) -> Result<u8, Failure> {
         robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
     }
     let is_standing = TeamDir::at(&args.run_dir).is_some();
-    let planner = if is_standing && seat.len() > FEW_ROBOTS && spec.options.own_methods.planners.is_empty() {
-        // A planner keeps each robot's last groundings. In a stream of orders they are seldom used again, and those of
-        // thousands of robots take gigabytes.
-        Box::new(|job, cancel: &AtomicBool| planner()(job, cancel))
-    } else {
-        planner_of(&spec, &args.run_dir, names.get(first.index()).copied().unwrap_or_default())?
-    };
+    let planner =
+        if is_standing && seat.len() > FEW_ROBOTS && spec.options.coordinator.own_methods.planners.is_empty()
+        {
+            // A planner keeps each robot's last groundings. In a stream of orders they are seldom used again, and those of
+            // thousands of robots take gigabytes.
+            Box::new(|job, cancel: &AtomicBool| planner()(job, cancel))
+        } else {
+            planner_of(&spec, &args.run_dir, names.get(first.index()).copied().unwrap_or_default())?
+        };
     let executors = spec.endpoints()?;
     if is_standing {
         reserve_ledgers(robots.iter().map(|(_, name, _)| name.as_str()), &executors, &args.run_dir);
@@ -71,7 +73,7 @@ pub fn main(args: &ChildArgs) -> Result<u8, Failure> {
     let settings = settings(args, &spec, Instant::now(), seat);
     // The spec holds the names of the whole team, so it is freed before the long run.
     drop((spec, by_domain));
-    drive_robots_typed(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
+    drive_robots(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
         .map_err(Failure::fault)?;
     Ok(exit::SUCCESS)
 }

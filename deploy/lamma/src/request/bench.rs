@@ -7,7 +7,7 @@ use lamma_domains::world::Rules;
 use lamma_experiments::bench::method::{MethodKind, Switch, Switches};
 use lamma_experiments::bench::suite::{Entry, Suite, generated, mat_thor, own};
 use lamma_experiments::bench::variant::Configuration;
-use lamma_experiments::internal::identity_of_parts;
+use lamma_experiments::identity_of_parts;
 use lamma_experiments::result_log::{Earlier, ResultLog};
 use lamma_team::error::Failure;
 use lamma_team::run::folder::RunDir;

@@ -9,7 +9,7 @@ use lamma_experiments::bench::variant::Configuration;
 use lamma_experiments::fault::campaign::{Campaign, EVERY_DEATH, Program, Seeds, Tasks};
 use lamma_experiments::fault::experiment::Subject;
 use lamma_experiments::fault::frozen::{TASKS_2, Unpacked};
-use lamma_experiments::fault::internal::{FrozenCase, task_name};
+use lamma_experiments::fault::{FrozenCase, task_name};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::sweep::lists;
@@ -51,12 +51,12 @@ pub fn of(args: &FaultArgs) -> Result<Program, Failure> {
     campaign.program(arms, resolve)
 }
 
-/// Prepares a campaign from a file. In a build without Zenoh, a campaign that needs it is handed over to `lamma-zenoh`.
+/// Prepares a campaign from a file.
 pub fn program(campaign: &Campaign, arms: Vec<Vec<String>>) -> Result<Program, Failure> {
     let program = campaign.program(arms, resolve)?;
     #[cfg(not(feature = "zenoh"))]
     if program.plan.bus == Transport::Zenoh {
-        return Err(crate::network::hand_over());
+        return Err(crate::network::unavailable());
     }
     Ok(program)
 }
@@ -74,22 +74,6 @@ pub fn resolve(campaign: &Campaign) -> Result<Tasks, Failure> {
         Some(tasks) => suite(campaign, tasks),
         None => single(campaign),
     }
-}
-
-/// As [`resolve`], for the frozen suites 2 and 3, whose figures are defined with a team that waits after each fault.
-pub fn resolve_frozen(campaign: &Campaign) -> Result<Tasks, Failure> {
-    let mut tasks = resolve(campaign)?;
-    tasks.subjects.iter_mut().for_each(|subject| subject.spec.options.steps_continue = false);
-    Ok(tasks)
-}
-
-/// As [`resolve`], for the frozen suite 1, whose figures are defined with the repairs and step faults of its release.
-pub fn resolve_with_frozen_repairs(campaign: &Campaign) -> Result<Tasks, Failure> {
-    let mut tasks = resolve(campaign)?;
-    for options in tasks.subjects.iter_mut().map(|subject| &mut subject.spec.options) {
-        (options.frozen_repairs, options.sequences_step_faults) = (true, false);
-    }
-    Ok(tasks)
 }
 
 /// How many of the keys are given that say where the task is.

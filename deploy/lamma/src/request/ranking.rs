@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use lamma_coordinator::Recovery;
-use lamma_experiments::fault::campaign::{Campaign, Tasks};
+use lamma_experiments::fault::campaign::Campaign;
 use lamma_experiments::fault::experiment::Plan;
-use lamma_experiments::fault::internal::{Contest, Method, write_examples};
-use lamma_protocol::internal::shell_word;
+use lamma_experiments::fault::{Contest, Method, write_examples};
+use lamma_machine::machine::Recovery;
+use lamma_protocol::shell_word;
 use lamma_team::error::Failure;
 
-use super::campaign::{program, resolve, resolve_frozen};
+use super::campaign::{program, resolve};
 
 /// The options that a ranking sets itself, and what to do instead of having them in the campaign.
 const RESERVED: [(&str, &str); 2] =
@@ -23,13 +23,11 @@ pub struct Request {
     /// The user's own, as `--allocator` takes them.
     pub allocators: Vec<String>,
     pub deadline: Option<f64>,
-    /// Whether it is suite 3.
-    pub is_frozen: bool,
 }
 
 impl Request {
     /// The contest of the policies and the user's allocators, and the campaign as a file that makes it again.
-    pub fn contest(&self) -> Result<(Contest, String), Failure> {
+    pub(crate) fn contest(&self) -> Result<(Contest, String), Failure> {
         self.check()?;
         let program = program(&self.campaign, self.arms.clone())?;
         let policies =
@@ -43,12 +41,12 @@ impl Request {
                 methods.push(self.method(allocator, format!("--allocator={allocator}"))?);
             }
         }
-        let plan = Plan { subjects: self.resolve(&self.revealed())?.subjects, ..program.plan };
+        let plan = Plan { subjects: resolve(&self.revealed())?.subjects, ..program.plan };
         Ok((Contest { plan, methods, deadline: self.deadline }, program.text))
     }
 
     /// Writes the example allocators into a folder, and gives their rows.
-    pub fn examples(&self, folder: &Path) -> Result<Vec<Method>, Failure> {
+    pub(crate) fn examples(&self, folder: &Path) -> Result<Vec<Method>, Failure> {
         let row = |(name, script): (&str, std::path::PathBuf)| {
             self.method(name, format!("--allocator=command:python3 {}", shell_word(script.display())))
         };
@@ -72,14 +70,10 @@ impl Request {
         Ok(())
     }
 
-    fn resolve(&self, campaign: &Campaign) -> Result<Tasks, Failure> {
-        if self.is_frozen { resolve_frozen(campaign) } else { resolve(campaign) }
-    }
-
     fn method(&self, name: &str, option: String) -> Result<Method, Failure> {
         let mut campaign = self.campaign.clone();
         campaign.options.push(option);
-        let specs = self.resolve(&campaign)?.subjects.into_iter().map(|subject| subject.spec).collect();
+        let specs = resolve(&campaign)?.subjects.into_iter().map(|subject| subject.spec).collect();
         Ok(Method { name: name.into(), specs })
     }
 

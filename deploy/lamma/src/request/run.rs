@@ -4,12 +4,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::internal::{OwnMethods, Tidy};
-use lamma_coordinator::{Method, Options, Patience};
 use lamma_domains::world::Rules;
 use lamma_lm::Wording;
+use lamma_machine::fleet::patience::Patience;
+use lamma_machine::machine::{Options, Tidy};
+use lamma_planning::mission::method::Method;
+use lamma_planning::plan::own_methods::OwnMethods;
 use lamma_team::error::Failure;
 use lamma_team::executor::Executors;
+use lamma_team::run::spec::RunOptions;
 
 use lamma_team::json;
 use lamma_team::launch::{Launched, launch};
@@ -30,7 +33,7 @@ use crate::cli::{CombinerArg, CommonArgs, RunArgs};
 /// The run that the arguments ask for, checked as far as that needs no world.
 pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let mut spec = experiment_of(args)?;
-    spec.options.tidy = args.common.tidy.or(Tidy::Default);
+    spec.options.coordinator.tidy = args.common.tidy.or(Tidy::Default);
     Ok(spec)
 }
 
@@ -39,13 +42,13 @@ pub fn experiment_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let started = Instant::now();
     let mut spec = spec_from(&args.common, source(args)?).with_equipment()?;
     if args.confirm {
-        spec.options.confirm = Some(true);
+        spec.options.coordinator.confirm = Some(true);
     }
     spec.options.arrivals.clone_from(&args.arrivals);
     if let Some(file) = &args.execute_plan {
         given_plan::attach(&mut spec, file)?;
     } else if spec.source.has_preferences() {
-        spec.options.choice_ms = u64::try_from(started.elapsed().as_millis()).ok();
+        spec.options.coordinator.choice_ms = u64::try_from(started.elapsed().as_millis()).ok();
     }
     spec.source.constraints()?.iter().for_each(|line| eprintln!("{line}"));
     // Where nobody reads, the embedded default is not loaded; what else was asked for is checked all the same.
@@ -125,18 +128,25 @@ const REFINEMENTS: u32 = 2;
 
 /// A spec with what the common options say.
 pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
-    let mut options = Options::default();
-    (options.improve, options.best_effort, options.recovery) =
-        (!common.no_improve, common.best_effort, common.recovery);
-    options.hide = common.hide;
-    options.confirm = common.no_confirm.then_some(false);
-    options.tidy = common.tidy.or(Tidy::Off);
-    options.objective = common.objective;
-    options.effort = common.effort.unwrap_or_default();
-    options.return_timeout_ms = (common.return_limit * 1e3) as u64;
-    options.detection_delay = common.detection_delay;
-    options.own_methods = own_methods(common);
-    options.lm_temperature = common.lm_temperature;
+    let coordinator = Options {
+        improve: !common.no_improve,
+        best_effort: common.best_effort,
+        recovery: common.recovery,
+        confirm: common.no_confirm.then_some(false),
+        tidy: common.tidy.or(Tidy::Off),
+        objective: common.objective,
+        effort: common.effort.unwrap_or_default(),
+        return_timeout_ms: (common.return_limit * 1e3) as u64,
+        own_methods: own_methods(common),
+        ..Options::default()
+    };
+    let options = RunOptions {
+        coordinator,
+        hide: common.hide,
+        detection_delay: common.detection_delay,
+        lm_temperature: common.lm_temperature,
+        ..RunOptions::default()
+    };
     RunSpec {
         options,
         seed: common.seed,

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lamma_experiments::internal::with_first_robots;
+use lamma_experiments::with_first_robots;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 

@@ -2,21 +2,16 @@
 //!
 //! A suite is never changed. What should be different makes the next one.
 
-use lamma_coordinator::Recovery;
 use lamma_experiments::bench::method::MethodKind;
 use lamma_experiments::fault::campaign::{Campaign, Program, Seeds};
 use lamma_experiments::fault::frozen::{FAULTS_1, FAULTS_2, SEEDS_2};
-use lamma_experiments::fault::internal::{DEADLINE_3, FrozenCase, OPTIONS_3};
+use lamma_experiments::fault::{DEADLINE_3, FrozenCase, OPTIONS_3};
+use lamma_machine::machine::Recovery;
 use lamma_team::error::Failure;
 
-use super::campaign::{resolve_frozen, resolve_with_frozen_repairs};
+use super::campaign::resolve;
 use super::ranking::Request;
 use crate::cli::SuiteArgs;
-
-/// How suites 2 and 3 differ from other runs.
-pub const HALTING_NOTE: &str = "this suite always runs with the `steps_continue` setting \
-    disabled: after a fault, the whole team waits for \
- its running steps to finish, and a failed step takes no time";
 
 /// Suite 1 or 2 as a campaign.
 pub fn program(args: &SuiteArgs) -> Result<Program, Failure> {
@@ -44,13 +39,7 @@ pub fn suite_3(args: &SuiteArgs) -> Result<Request, Failure> {
         ..Campaign::default()
     };
     let arms = FrozenCase::named(args.only.as_deref())?.iter().map(FrozenCase::faults).collect();
-    Ok(Request {
-        campaign,
-        arms,
-        allocators: args.allocator.clone(),
-        deadline: Some(DEADLINE_3),
-        is_frozen: true,
-    })
+    Ok(Request { campaign, arms, allocators: args.allocator.clone(), deadline: Some(DEADLINE_3) })
 }
 
 fn suite_2(args: &SuiteArgs) -> Result<Program, Failure> {
@@ -68,7 +57,7 @@ fn suite_2(args: &SuiteArgs) -> Result<Program, Failure> {
         ..Campaign::default()
     };
     let arms = FAULTS_2.iter().map(|lines| lines.iter().map(ToString::to_string).collect());
-    campaign.program(arms.collect(), resolve_frozen)
+    campaign.program(arms.collect(), resolve)
 }
 
 fn suite_1(args: &SuiteArgs) -> Result<Program, Failure> {
@@ -94,6 +83,5 @@ fn suite_1(args: &SuiteArgs) -> Result<Program, Failure> {
         options: options.flat_map(|(flag, value)| [flag.to_string(), value]).collect(),
         ..Campaign::default()
     };
-    campaign
-        .program(FAULTS_1.iter().map(|line| vec![(*line).to_string()]).collect(), resolve_with_frozen_repairs)
+    campaign.program(FAULTS_1.iter().map(|line| vec![(*line).to_string()]).collect(), resolve)
 }

@@ -5,8 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-use lamma_world::World;
-use lamma_world::internal::positions;
+use lamma_world::{World, positions};
 use serde_json::Value;
 
 use crate::tools::{Folder, eventually, json, output, workspace_data};

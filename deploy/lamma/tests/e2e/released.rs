@@ -2,11 +2,12 @@
 //! 798a39da (below it) keep working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
 
 mod outputs;
+mod prefixes;
 
 use std::process::Command;
 use std::sync::Arc;
 
-use lamma_protocol::internal::RawLine;
+use lamma_protocol::record::RawLine;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::team::journals::Kept;
 use lamma_team::team::machines::{arbiter_parts, coordinator_parts};
@@ -303,7 +304,13 @@ fn a_run_of_a_given_plan_and_a_world_that_restores_are_read() {
             "{command}: {out:?}"
         );
     }
-    let stored = RunSpec::read(&folder.0.join("95b9f93c/run")).unwrap().options.given_plan.clone().unwrap();
+    let stored = RunSpec::read(&folder.0.join("95b9f93c/run"))
+        .unwrap()
+        .options
+        .coordinator
+        .given_plan
+        .clone()
+        .unwrap();
     assert_eq!(stored.text, include_str!("../released/95b9f93c/given.plan"));
     let old: Value = serde_json::from_str(include_str!("../released/95b9f93c/run/result.json")).unwrap();
     let (code, new) = json(&inside("run --world depot --execute-plan given.plan --bus inproc --format json"));
@@ -456,7 +463,7 @@ fn the_second_reader_accepts_what_it_accepted_in_version_7() {
 }
 
 #[test]
-fn every_stored_event_has_a_typed_form_with_all_its_keys() {
+fn every_stored_event_is_read_with_all_its_keys() {
     let mut open = vec![std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")];
     let mut events = 0;
     while let Some(folder) = open.pop() {

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 
 use lamma_domains::seed::Seed;
 use lamma_pddl::ast::{Condition, Term};
-use lamma_pddl::internal::substitute;
-use lamma_pddl::{Name, parse_condition};
+use lamma_pddl::{Name, parse_condition, substitute};
 use lamma_tiers::{Tier, in_both_tiers};
 use serde_json::Value;
 

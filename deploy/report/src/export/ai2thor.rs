@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use lamma_domains::internal::is_unlisted_place;
-use lamma_domains::scene;
+use lamma_domains::{is_unlisted_place, scene};
 use lamma_team::text::plain;
 
 use super::course::{Course, Deed};

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::{Entry, Line};
-use lamma_protocol::record::{Gate, Plan, PlannedStep, Robot, Task};
+use lamma_protocol::record::{Entry, Gate, Line, Plan, PlannedStep, Robot, Task};
 
 /// What was done in a run; of a run that stopped at the plan, what was planned.
 #[derive(Clone, Debug, Default)]
@@ -109,20 +108,20 @@ impl Course {
     }
 
     /// Whether somebody else waits for the step.
-    pub fn is_awaited(&self, place: usize) -> bool {
+    pub(crate) fn is_awaited(&self, place: usize) -> bool {
         self.steps.iter().any(|step| step.after.contains(&place))
     }
 
     /// What was asked for, as one line.
     pub fn title(&self) -> String {
-        crate::look::words::task(&self.task)
+        crate::look::wording::task(&self.task)
     }
 }
 
 /// A run of two robots for the tests of the formats, with names that each format must escape.
 #[cfg(test)]
 pub mod sample {
-    use lamma_protocol::internal::RawLine;
+    use lamma_protocol::record::RawLine;
 
     use super::*;
 
@@ -130,7 +129,7 @@ pub mod sample {
     pub const SAID: &str = "Put \"it\" <in> 'there' & \\n\n-->]]> {x} $(id) ünï \u{1b}[31m";
 
     /// The lines of the record.
-    pub fn lines() -> Vec<Line> {
+    pub(crate) fn lines() -> Vec<Line> {
         let task = serde_json::json!({"t": 1, "by": "launcher", "kind": "task", "instruction": SAID, "seed": 0,
             "scene": "FloorPlan6", "team": [{"name": "a", "skills": ["GoToObject"], "capacity_kg": 2.5}, {"name": "b-2"}]});
         let text = r#"{"t":10,"by":"coordinator","kind":"plan","epoch":1,"makespan":2,"bound":2,"steps":[{"robot":"a","step":1,"start":0,"duration":1,"action":"OpenObject","args":["Fridge_1"]},{"robot":"b-2","step":1,"start":1,"duration":1,"action":"PutObject","args":["Egg_1","Fridge_1"],"after":[{"robot":"a","step":1}]}]}

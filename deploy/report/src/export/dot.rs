@@ -5,7 +5,7 @@ use std::fmt::Write;
 use lamma_team::text::plain;
 
 use super::course::Course;
-use crate::look::words::act;
+use crate::look::wording::act;
 
 /// The graph in the DOT language.
 pub fn graph(course: &Course) -> String {

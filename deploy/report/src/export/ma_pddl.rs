@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_coordinator::bans::{Ban, restrict};
-use lamma_coordinator::{Subgoal, Understanding};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
-use lamma_pddl::internal::{Constraint, Formula, released};
 use lamma_pddl::multi_agent::TeamTask;
-use lamma_pddl::{Name, Source, parse_problem};
-use lamma_protocol::internal::{Entry, Line, is_channel};
+use lamma_pddl::{Constraint, Formula, Name, Source, parse_problem, stored};
+use lamma_planning::mission::action_ban::ActionBan;
+use lamma_planning::mission::bans::Ban;
+use lamma_planning::mission::bans::restrict;
+use lamma_planning::mission::understand::{MissionSpec, Subgoal};
+use lamma_protocol::is_channel;
+use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
@@ -70,10 +72,8 @@ pub fn task(
         if !mission.bans.is_empty() || !milestones.is_empty() {
             require(&mut domain, ":adl");
         }
-        goal = both(
-            &released::without_monitor_facts(&mission.goal.joint(), &domain),
-            &Condition::And(milestones),
-        );
+        goal =
+            both(&stored::without_monitor_facts(&mission.goal.joint(), &domain), &Condition::And(milestones));
     }
     if !constraints.is_empty() {
         require(&mut domain, ":constraints");
@@ -220,7 +220,7 @@ fn facts(init: Vec<Init>) -> Vec<Init> {
 fn recorded_mission(
     lines: impl DoubleEndedIterator<Item = Line>,
     domain: &Name,
-) -> Result<Understanding, Failure> {
+) -> Result<MissionSpec, Failure> {
     let meaning = lines.rev().find_map(|line| match line.entry {
         Entry::Understood(meaning) if !meaning.subtasks.is_empty() => Some(meaning),
         _ => None,
@@ -237,8 +237,8 @@ fn recorded_mission(
         parse_problem(&Source::new("the goals of the record", text.as_str())).map_err(Failure::fault)?;
     let ban = |text: &String| {
         let mut words = text.split(' ').map(String::from);
-        Some(Ban { skill: words.next()?, object: words.next_back()?, item: words.next() })
+        Some(Ban::Action(ActionBan { skill: words.next()?, object: words.next_back()?, item: words.next() }))
     };
     let bans = meaning.bans.iter().filter_map(ban).collect();
-    Ok(Understanding { bans, ..Understanding::of_goal(&parsed.value.goal) })
+    Ok(MissionSpec { bans, ..MissionSpec::of_goal(&parsed.value.goal) })
 }

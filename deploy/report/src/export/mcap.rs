@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::Cursor;
 
-use lamma_protocol::internal::{Line, RawLine};
-use lamma_protocol::record::Begin;
+use lamma_protocol::record::{Begin, Line, RawLine};
 use mcap::records::MessageHeader;
 use mcap::{McapResult, WriteOptions, Writer};
 use serde_json::{Map, Value, json};

@@ -13,8 +13,7 @@ mod protobuf;
 
 use std::path::Path;
 
-use lamma_protocol::internal::RawLine;
-use lamma_protocol::record::Begin;
+use lamma_protocol::record::{Begin, RawLine};
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::{Entry, Line, counted};
-use lamma_protocol::record::{Begin, Gate};
+use lamma_protocol::counted;
+use lamma_protocol::record::{Begin, Entry, Gate, Line};
 use lamma_team::text::plain;
 
 use super::protobuf::Message;

@@ -15,14 +15,14 @@ impl Message {
     }
 
     /// Field `number` of an integer type.
-    pub fn int(mut self, number: u32, value: u64) -> Self {
+    pub(crate) fn int(mut self, number: u32, value: u64) -> Self {
         self.varint(u64::from(number) << 3);
         self.varint(value);
         self
     }
 
     /// Field `number` of type `fixed64`.
-    pub fn fixed64(mut self, number: u32, value: u64) -> Self {
+    pub(crate) fn fixed64(mut self, number: u32, value: u64) -> Self {
         self.varint(u64::from(number) << 3 | 1);
         self.0.extend(value.to_le_bytes());
         self

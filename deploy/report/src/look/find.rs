@@ -4,8 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use lamma_domains::nearest;
-use lamma_protocol::internal::{Entry, RawLine};
-use lamma_protocol::record::{Begin, Line};
+use lamma_protocol::record::{Entry, RawLine};
 use lamma_team::error::Failure;
 use lamma_team::record::FILE;
 use lamma_team::run::folder::RUNS;
@@ -55,21 +54,12 @@ fn look(run: String, folder: PathBuf) -> Result<Run, Failure> {
     for entry in reader.raw_lines().iter().filter_map(RawLine::entry) {
         lifecycle.learn(&entry);
         if let Entry::Task(about) = &entry {
-            task.get_or_insert_with(|| super::words::task(about));
+            task.get_or_insert_with(|| super::wording::task(about));
         }
     }
     let ended = lifecycle.outcome.as_ref().map(|outcome| outcome.replace('_', " "));
     let outcome = ended.or_else(|| (!lifecycle.goes_on(&reader.begin)).then(|| "broken off".to_string()));
     Ok(Run { run, outcome, task: task.unwrap_or_default(), folder })
-}
-
-/// Whether somebody of the run is alive: before the first has started, its launcher, whose number is in the run's id.
-pub fn goes_on(begin: &Begin, lines: &[Line]) -> bool {
-    let mut lifecycle = Lifecycle::default();
-    for line in lines {
-        lifecycle.learn(&line.entry.clone().into());
-    }
-    lifecycle.goes_on(begin)
 }
 
 /// The folder of the run that is meant.

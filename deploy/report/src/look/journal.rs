@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
-use lamma_protocol::internal::{Entry, is_channel};
+use lamma_protocol::is_channel;
+use lamma_protocol::record::Entry;
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
 use serde_json::{Value, json};

@@ -1,7 +1,6 @@
 //! Whether a run goes on.
 
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::Begin;
+use lamma_protocol::record::{Begin, Entry};
 
 use super::usage::Process;
 
@@ -14,7 +13,7 @@ pub(crate) struct Lifecycle {
 }
 
 impl Lifecycle {
-    pub fn learn(&mut self, entry: &Entry) {
+    pub(crate) fn learn(&mut self, entry: &Entry) {
         match entry {
             Entry::Started { pid, .. } => {
                 self.pids.push(*pid);

@@ -1,11 +1,9 @@
 //! Looking at a run from its record, while it goes on or afterwards. Nothing here is known to the run.
 
-pub mod event;
 pub mod find;
 pub mod journal;
 pub(crate) mod lifecycle;
 pub mod reader;
 pub mod team;
 pub mod usage;
-pub(crate) mod wording;
-pub mod words;
+pub mod wording;

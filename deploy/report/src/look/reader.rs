@@ -4,14 +4,9 @@ use std::fs::File;
 use std::io::{Read, Seek};
 use std::path::Path;
 
-use lamma_protocol::internal::{Entry, RawLine};
-use lamma_protocol::record::{Begin, Line, VERSION};
+use lamma_protocol::record::{Begin, Entry, RawLine, VERSION};
 use lamma_team::error::Failure;
-use lamma_team::record::FILE;
-use lamma_team::record::internal::LogReader;
-use serde_json::Value;
-
-use super::event::Event;
+use lamma_team::record::{FILE, LogReader};
 
 /// A record from its first line to the last that is there.
 pub struct Reader {
@@ -58,37 +53,10 @@ impl Reader {
         lines.sort_by_key(|line| line.t);
         lines
     }
-
-    /// Lines that have come since, in the order of time. What is no line of a record is passed over.
-    pub fn more(&mut self) -> Vec<Line> {
-        self.raw_lines().into_iter().filter_map(|line| serde_json::from_str(line.text()).ok()).collect()
-    }
-
-    /// Like [`Reader::more`], with every kind of line.
-    pub fn events(&mut self) -> Vec<Event> {
-        self.raw_lines().into_iter().filter_map(|line| serde_json::from_str(line.text()).ok()).collect()
-    }
-}
-
-/// A whole record: what it says of itself, and its lines in the order of time.
-pub fn read(folder: &Path) -> Result<(Begin, Vec<Line>), Failure> {
-    let mut reader = Reader::open(folder)?;
-    let lines = reader.more();
-    Ok((reader.begin, lines))
-}
-
-/// The same as it was written, from the first line on, with what this version does not know.
-pub fn read_raw(folder: &Path) -> Result<Vec<Value>, Failure> {
-    // Refuses a file that is no event log.
-    Reader::open(folder)?;
-    let mut log = LogReader::open(folder).map_err(|e| Failure::unreadable(&folder.join(FILE), &e))?;
-    let mut lines = Vec::from_iter(std::iter::from_fn(|| log.next_json().ok()?));
-    lines.sort_by_key(|line| line["t"].as_u64().unwrap_or(0));
-    Ok(lines)
 }
 
 /// Whether the text after `from` could be read, and how it goes on.
-pub fn grown(path: &Path, from: &mut u64) -> String {
+pub(crate) fn grown(path: &Path, from: &mut u64) -> String {
     use std::io::SeekFrom;
     let mut text = Vec::new();
     let read = File::open(path).and_then(|mut file| {
@@ -123,10 +91,10 @@ mod tests {
     fn a_record_is_read_while_it_grows() {
         let folder = folder("grows", &format!("{BEGIN}\n{{\"t\":9,\"by\":\"a\",\"kind\":\"note\",\"te"));
         let mut reader = Reader::open(&folder).unwrap();
-        assert_eq!(reader.more().len(), 0, "half a line is none");
+        assert_eq!(reader.raw_lines().len(), 0, "half a line is none");
         let mut file = std::fs::OpenOptions::new().append(true).open(folder.join(FILE)).unwrap();
         writeln!(file, "xt\":\"b\"}}\nnonsense\n{{\"t\":4,\"by\":\"a\",\"kind\":\"sang\"}}").unwrap();
-        let times: Vec<u64> = reader.more().iter().map(|line| line.t).collect();
+        let times: Vec<u64> = reader.raw_lines().iter().map(|line| line.t).collect();
         assert_eq!(times, [4, 9], "in the order of time");
         std::fs::remove_dir_all(folder).unwrap();
     }
@@ -139,17 +107,7 @@ mod tests {
         let world = r#"{"t":1,"by":"simulator","kind":"world","facts":[]}"#;
         std::fs::write(folder.join("new"), format!("{BEGIN}\n{}\n{world}\n{}\n", note(1), note(2))).unwrap();
         std::fs::rename(folder.join("new"), folder.join(FILE)).unwrap();
-        assert_eq!(reader.events().iter().map(|event| event.line.t).collect::<Vec<_>>(), [1, 2]);
-        std::fs::remove_dir_all(folder).unwrap();
-    }
-
-    #[test]
-    fn a_whole_record_needs_no_last_line_break() {
-        let folder =
-            folder("whole", &format!("{BEGIN}\n{{\"t\":4,\"by\":\"a\",\"kind\":\"sang\",\"song\":1}}"));
-        assert_eq!(read(&folder).unwrap().1.len(), 1);
-        let raw = read_raw(&folder).unwrap();
-        assert_eq!((raw.len(), &raw[1]["song"]), (2, &Value::from(1)), "with what is not known");
+        assert_eq!(reader.raw_lines().iter().map(|event| event.t).collect::<Vec<_>>(), [1, 2]);
         std::fs::remove_dir_all(folder).unwrap();
     }
 

@@ -4,16 +4,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use lamma_coordinator::standing::MissionStatus;
-use lamma_protocol::internal::{Entry, Line, RawLine, shell_word};
-use lamma_protocol::record::{Begin, Ordered, PlannedStep};
+use lamma_protocol::record::{Begin, Entry, Line, Ordered, PlannedStep, RawLine};
+use lamma_protocol::shell_word;
+use lamma_standing::MissionStatus;
 use serde::Serialize;
 
-use super::event::Event;
 use super::lifecycle::Lifecycle;
 use super::reader::Reader;
 use super::usage::Process;
-use super::words;
+use super::wording;
 
 /// How many finished missions stay in view.
 const FINISHED_MISSIONS: usize = 5;
@@ -125,24 +124,17 @@ impl Team {
         Team { run: run.to_string(), ..Team::default() }
     }
 
-    /// Updates the team with new events of the event log.
-    pub fn learn(&mut self, events: &[Event]) {
-        self.learn_lines(events.iter().map(Event::typed));
-    }
-
     /// Updates the team with what has been written since.
-    #[doc(hidden)]
     pub fn catch_up(&mut self, reader: &mut Reader) {
-        self.learn_lines(reader.raw_lines().into_iter().filter_map(RawLine::parse));
+        self.learn(reader.raw_lines().into_iter().filter_map(RawLine::parse));
     }
 
     /// Whether one of the run's processes is alive.
-    #[doc(hidden)]
     pub fn goes_on(&self, begin: &Begin) -> bool {
         self.lifecycle.goes_on(begin)
     }
 
-    fn learn_lines(&mut self, lines: impl Iterator<Item = Line>) {
+    fn learn(&mut self, lines: impl Iterator<Item = Line>) {
         let mut missions = Vec::new();
         for line in lines {
             self.elapsed_ms = self.elapsed_ms.max(line.t as f64 / 1e3);
@@ -186,7 +178,7 @@ impl Team {
         }
         match &line.entry {
             Entry::Task(task) => {
-                self.task = words::task(task);
+                self.task = wording::task(task);
                 for robot in &task.team {
                     self.member(&robot.name);
                 }
@@ -302,12 +294,12 @@ impl Member {
             self.state = State::Done;
             return;
         };
-        let act = words::act(&next.action, &next.args);
+        let act = wording::act(&next.action, &next.args);
         let open =
             next.after.iter().filter(|gate| done.get(&gate.robot).is_none_or(|done| *done < gate.step));
         let missing: Vec<String> = open
             .map(|gate| match plan.get(&(gate.robot.clone(), gate.step)) {
-                Some(step) => format!("{} {}", gate.robot, words::act(&step.action, &step.args)),
+                Some(step) => format!("{} {}", gate.robot, wording::act(&step.action, &step.args)),
                 None => format!("{} step {}", gate.robot, gate.step),
             })
             .collect();
@@ -330,14 +322,14 @@ fn some(all: &[String]) -> String {
 mod tests {
     use super::*;
 
-    fn lines(text: &str) -> Vec<Event> {
-        text.lines().map(|line| serde_json::from_str(line).expect(line)).collect()
+    fn lines(text: &str) -> impl Iterator<Item = Line> {
+        text.lines().map(|line| RawLine::new(line).and_then(RawLine::parse).expect(line))
     }
 
     #[test]
     fn who_waits_for_whom_is_known_from_the_plan() {
         let mut team = Team::new("x");
-        team.learn(&lines(
+        team.learn(lines(
             r#"{"t":1,"by":"launcher","kind":"task","instruction":"Cool it","seed":0,"team":[{"name":"a"},{"name":"b"}]}
 {"t":2,"by":"launcher","kind":"started","role":"robot","name":"a","pid":1}
 {"t":3,"by":"coordinator","kind":"phase","phase":"executing"}
@@ -354,15 +346,15 @@ mod tests {
             states(&team),
             [(State::Acting, open.into()), (State::Waiting, format!("a {open} before {put}"))]
         );
-        team.learn(&lines(
+        team.learn(lines(
             r#"{"t":7,"by":"simulator","kind":"applied","robot":"a","epoch":1,"step":1,"action":"OpenObject","args":["Fridge_1"],"start":0,"end":1}"#,
         ));
         assert_eq!(states(&team), [(State::Done, String::new()), (State::Acting, put.into())]);
-        team.learn(&lines(
+        team.learn(lines(
             r#"{"t":8,"by":"simulator","kind":"in_doubt","robot":"b","attempt":"x7","reason":""}"#,
         ));
         assert_eq!(states(&team)[1], (State::Waiting, "in doubt: `lamma resolve x7 done|failed`".into()));
-        team.learn(&lines(r#"{"t":9,"by":"coordinator","kind":"lost","robot":"b","why":"it was killed"}"#));
+        team.learn(lines(r#"{"t":9,"by":"coordinator","kind":"lost","robot":"b","why":"it was killed"}"#));
         assert_eq!((team.members[1].state, team.elapsed_ms), (State::Lost, 0.009));
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// A process that is alive.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Process {
+pub(crate) struct Process {
     /// Time on a processor so far.
     pub cpu: Duration,
     /// Since it was started.

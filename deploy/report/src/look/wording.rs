@@ -1,8 +1,8 @@
 //! Each event in a sentence, for `lamma logs` and the exports.
 
-use lamma_coordinator::standing::{MissionStatus, State};
-use lamma_protocol::internal::{Entry, counted};
-use lamma_protocol::record::{Awarded, Change, Injected, Ordered, Task};
+use lamma_protocol::counted;
+use lamma_protocol::record::{Awarded, Change, Entry, Injected, Ordered, Task};
+use lamma_standing::{MissionStatus, State};
 use lamma_team::text::plain;
 
 /// How much to print.
@@ -153,7 +153,6 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
         // Every kind is named, so that a new one is not forgotten here.
         Entry::Arrived { .. }
         | Entry::Begin(_)
-        | Entry::Custom(_)
         | Entry::Map(_)
         | Entry::Metrics(_)
         | Entry::ReadBack { .. }

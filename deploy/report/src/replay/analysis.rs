@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::is_channel;
 
 use super::resources::Resource;
 use super::run::Run;
@@ -150,12 +150,12 @@ impl Analysis {
     }
 
     /// How long these steps waited, in all.
-    pub fn waited(&self, steps: &[usize]) -> f64 {
+    pub(crate) fn waited(&self, steps: &[usize]) -> f64 {
         steps.iter().map(|index| self.delays[*index].waited).fold(0.0, |sum, waited| sum + waited)
     }
 
     /// The critical path in a sentence.
-    pub fn path_summary(&self, run: &Run) -> String {
+    pub(crate) fn path_summary(&self, run: &Run) -> String {
         let steps = || self.path.iter().map(|index| &run.steps.all[*index]);
         let share = |kind: Kind| {
             steps().filter(|step| step.kind == kind).map(Step::duration).sum::<f64>() / self.span

@@ -39,7 +39,7 @@ pub(crate) fn deliveries(run: &Run, motion: &Motion) -> Vec<Spans> {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::RawLine;
+    use lamma_protocol::record::RawLine;
     use serde_json::{Value, json};
 
     use super::*;

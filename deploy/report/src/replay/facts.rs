@@ -26,7 +26,7 @@ impl Spans {
     }
 
     /// The times at which something holds that changes only at `changes`.
-    pub fn wherever(changes: impl Iterator<Item = f64>, holds: impl Fn(f64) -> bool) -> Spans {
+    pub(crate) fn wherever(changes: impl Iterator<Item = f64>, holds: impl Fn(f64) -> bool) -> Spans {
         let mut times = Vec::from_iter(changes);
         times.sort_by(f64::total_cmp);
         let mut spans = Spans::default();
@@ -36,7 +36,7 @@ impl Spans {
         spans
     }
 
-    pub fn lasts(&self) -> bool {
+    pub(crate) fn lasts(&self) -> bool {
         self.0.last().is_some_and(|span| span.to.is_none())
     }
 
@@ -59,7 +59,7 @@ impl Spans {
     }
 
     /// The spans that overlap one of `other`.
-    pub fn overlapping(&self, other: &Spans) -> Spans {
+    pub(crate) fn overlapping(&self, other: &Spans) -> Spans {
         let overlapping = other.0.iter().flat_map(|&Span { from, to }| {
             self.after(from).iter().take_while(move |span| to.is_none_or(|to| span.from < to))
         });
@@ -111,12 +111,12 @@ impl Facts {
     }
 
     /// From this time on, no fact holds.
-    pub fn end_all(&mut self, time: f64) {
+    pub(crate) fn end_all(&mut self, time: f64) {
         self.held.iter_mut().for_each(|held| held.set(time, false));
     }
 
     /// Whether a fact that holds names the object.
-    pub fn mention(&self, object: &str) -> bool {
+    pub(crate) fn mention(&self, object: &str) -> bool {
         self.all().any(|(fact, held)| held.lasts() && words(fact).1.contains(&object))
     }
 
@@ -143,7 +143,7 @@ impl Facts {
     }
 
     /// From now on the goal is the literals among these sub-tasks' conjuncts.
-    pub fn pursue(&mut self, time: f64, understood: &Understood) {
+    pub(crate) fn pursue(&mut self, time: f64, understood: &Understood) {
         let wanted =
             BTreeSet::from_iter(understood.subtasks.iter().flat_map(|it| self.literals_of(&it.goal)));
         for (index, goal) in self.goals.iter_mut().enumerate().filter(|(_, goal)| !goal.has_arrived) {
@@ -151,7 +151,7 @@ impl Facts {
         }
     }
 
-    pub fn arrive(&mut self, time: f64, goal: &str) {
+    pub(crate) fn arrive(&mut self, time: f64, goal: &str) {
         for index in self.literals_of(goal) {
             self.goals[index].wanted = Spans::between(time, None);
             self.goals[index].has_arrived = true;
@@ -159,12 +159,12 @@ impl Facts {
     }
 
     /// No goal is pursued any more.
-    pub fn drop_goals(&mut self, time: f64) {
+    pub(crate) fn drop_goals(&mut self, time: f64) {
         self.pursue(time, &Understood::default());
     }
 
     /// Each goal with the times at which it was wanted and did not hold.
-    pub fn goals(&self) -> impl Iterator<Item = (&Goal, Spans)> {
+    pub(crate) fn goals(&self) -> impl Iterator<Item = (&Goal, Spans)> {
         self.goals.iter().map(|goal| {
             let held = self.held(&goal.fact);
             let is_open = |time| goal.wanted.contains(time) && held.contains(time) != goal.positive;
@@ -173,7 +173,7 @@ impl Facts {
     }
 
     /// The times from when a goal's fact is both wanted and true until it is false again.
-    pub fn held_on_request(&self, goal: &Goal) -> Spans {
+    pub(crate) fn held_on_request(&self, goal: &Goal) -> Spans {
         let spans = self.held(&goal.fact).0.iter().filter_map(|held| {
             // A mission ends at the very time at which its goal comes true.
             let over = goal.wanted.0.partition_point(|wanted| wanted.to.is_some_and(|to| to < held.from));

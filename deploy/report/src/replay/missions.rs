@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::is_channel;
 use lamma_protocol::record::{Subtask, Understood};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -41,7 +41,7 @@ pub(crate) struct MissionTable<'a> {
 
 impl Missions {
     /// Those of the team's archive, which outlasts the rotations of the log.
-    pub fn archived(folder: &Path) -> Missions {
+    pub(crate) fn archived(folder: &Path) -> Missions {
         let mut missions = Missions::default();
         for file in std::fs::read_dir(folder.join("missions")).into_iter().flatten().flatten() {
             let text = std::fs::read(file.path()).unwrap_or_default();
@@ -53,7 +53,7 @@ impl Missions {
         missions
     }
 
-    pub fn update(&mut self, status: &Value) {
+    pub(crate) fn update(&mut self, status: &Value) {
         let (Some(id), Some(state)) = (status["id"].as_str(), status["state"].as_str()) else { return };
         let is_final = ["done", "failed", "cancelled"].contains(&state);
         let t = status["t"].as_u64().unwrap_or(0);
@@ -64,7 +64,7 @@ impl Missions {
 
     /// The sub-tasks that are pursued now, and the earlier ones of open missions. A mission that waits for a door is in no
     /// plan, but its goal is still wanted.
-    pub fn wanted(&mut self, pursued: Understood) -> Understood {
+    pub(crate) fn wanted(&mut self, pursued: Understood) -> Understood {
         self.subtasks.retain(|id, _| {
             let mission = id.rsplit_once('/').and_then(|(mission, _)| self.by_id.get(mission));
             mission.is_some_and(|mission| !mission.is_final)
@@ -74,21 +74,21 @@ impl Missions {
     }
 
     /// What is still wanted, if this is the status of a mission that has ended without reaching its goal.
-    pub fn wanted_after(&mut self, status: &Value) -> Option<Understood> {
+    pub(crate) fn wanted_after(&mut self, status: &Value) -> Option<Understood> {
         let is_given_up = status["state"] == "cancelled" || status["state"] == "failed";
         is_given_up.then(|| self.wanted(Understood::default()))
     }
 
-    pub fn exist(&self) -> bool {
+    pub(crate) fn exist(&self) -> bool {
         !self.by_id.is_empty()
     }
 
-    pub fn any_open(&self) -> bool {
+    pub(crate) fn any_open(&self) -> bool {
         self.open > 0
     }
 
     /// A status is written only when the state changes, so the robots of a running mission are taken from the plan.
-    pub fn table(&self, steps: &Steps) -> MissionTable<'_> {
+    pub(crate) fn table(&self, steps: &Steps) -> MissionTable<'_> {
         let mut states = BTreeMap::new();
         for mission in self.by_id.values() {
             *states.entry(mission.state.as_str()).or_default() += 1;

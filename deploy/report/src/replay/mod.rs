@@ -21,10 +21,9 @@ pub(crate) mod ways;
 
 use std::path::{Path, PathBuf};
 
-use lamma_protocol::internal::RawLine;
-use lamma_protocol::record::Begin;
+use lamma_protocol::record::{Begin, RawLine};
 use lamma_team::error::Failure;
-use lamma_team::record::internal::LogReader;
+use lamma_team::record::LogReader;
 
 use self::analysis::{Analysis, Bottleneck};
 use self::missions::Missions;
@@ -53,7 +52,7 @@ impl Replay {
 
     /// Says whether a report shows any of the lines.
     fn learn(&mut self, mut lines: Vec<RawLine>) -> bool {
-        // In logs up to 15a6256, other lines have the time 0.
+        // Other lines may have the time 0.
         lines.sort_by_key(|line| (!line.is_preamble(), line.t));
         lines.into_iter().filter_map(|line| self.run.learn(&line)).count() > 0
     }

@@ -63,7 +63,7 @@ impl Motion {
         Motion { site, predicates, tracks: Vec::new(), thing_names: Names::default(), things: Vec::new() }
     }
 
-    pub fn track(&self, robot: usize) -> &[Move] {
+    pub(crate) fn track(&self, robot: usize) -> &[Move] {
         self.tracks.get(robot).map_or(&[], Vec::as_slice)
     }
 
@@ -81,19 +81,19 @@ impl Motion {
         ways
     }
 
-    pub fn place_of_robot(&self, robot: usize) -> Option<usize> {
+    pub(crate) fn place_of_robot(&self, robot: usize) -> Option<usize> {
         self.track(robot).last().map(|last| last.place)
     }
 
     /// The place of this name, or the one where the thing of this name lies.
-    pub fn place_of(&self, name: &str) -> Option<usize> {
+    pub(crate) fn place_of(&self, name: &str) -> Option<usize> {
         match self.thing_names.find(name).map(|thing| self.holder(thing)) {
             Some(Holder::Place(place)) => Some(place),
             _ => self.site.places.find(name),
         }
     }
 
-    pub fn move_robot(&mut self, robot: usize, to: Move) {
+    pub(crate) fn move_robot(&mut self, robot: usize, to: Move) {
         if self.place_of_robot(robot) != Some(to.place) {
             self.tracks.resize_with(self.tracks.len().max(robot + 1), Vec::new);
             self.tracks[robot].push(to);
@@ -101,7 +101,7 @@ impl Motion {
     }
 
     /// A robot that is added to a standing team has its facts before its process, and was taken for a thing.
-    pub fn becomes_robot(&mut self, name: &str, robot: usize, time: f64) {
+    pub(crate) fn becomes_robot(&mut self, name: &str, robot: usize, time: f64) {
         let Some(thing) = self.thing_names.find(name) else { return };
         if let Holder::Place(place) = self.holder(thing) {
             self.move_robot(robot, Move { start: time, end: time, place });
@@ -148,13 +148,13 @@ impl Motion {
     }
 
     /// The object that this fact puts at a place, and that place.
-    pub fn placing<'f>(&self, fact: &'f str, robots: &Names) -> Option<(&'f str, usize)> {
+    pub(crate) fn placing<'f>(&self, fact: &'f str, robots: &Names) -> Option<(&'f str, usize)> {
         let (thing, holder) = self.relation(fact, robots)?;
         Some((thing, self.site.places.find(&holder)?))
     }
 
     /// Who is in or at what, by this fact.
-    pub fn relation<'f>(&self, fact: &'f str, robots: &Names) -> Option<(&'f str, String)> {
+    pub(crate) fn relation<'f>(&self, fact: &'f str, robots: &Names) -> Option<(&'f str, String)> {
         let (predicate, args) = words(fact);
         let is = |name: &String| name.eq_ignore_ascii_case(predicate);
         let split = |at: usize| Some((*args.get(at)?, [&args[..at], &args[at + 1..]].concat().join(" ")));

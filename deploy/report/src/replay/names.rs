@@ -14,7 +14,7 @@ impl Names {
     }
 
     /// The name's index; a new name is added.
-    pub fn insert(&mut self, name: &str) -> usize {
+    pub(crate) fn insert(&mut self, name: &str) -> usize {
         self.find(name).unwrap_or_else(|| {
             self.index.insert(name.to_lowercase(), self.names.len());
             self.names.push(name.to_owned());

@@ -48,7 +48,7 @@ impl Notes {
     }
 
     /// Notes which robots work on each sub-task.
-    pub fn add_plan(&mut self, t: u64, plan: &Plan) {
+    pub(crate) fn add_plan(&mut self, t: u64, plan: &Plan) {
         let mut robots: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for step in &plan.steps {
             for subtask in &step.subtasks {
@@ -59,7 +59,7 @@ impl Notes {
         self.add(json!({"t": t, "kind": "plan", "robots": robots}));
     }
 
-    pub fn replace(&mut self, mut line: Value) {
+    pub(crate) fn replace(&mut self, mut line: Value) {
         truncate(&mut line, "team", 0);
         let lists = ["subtasks", "added", "deleted", "literals"];
         line["left_out"] =
@@ -75,7 +75,7 @@ impl Notes {
         self.latest.remove(kind);
     }
 
-    pub fn lines(&self) -> Vec<&Value> {
+    pub(crate) fn lines(&self) -> Vec<&Value> {
         self.latest.values().chain(&self.lines).collect()
     }
 }

@@ -51,7 +51,7 @@ impl Resources {
         self.used.values()
     }
 
-    pub fn start_with_fact(&mut self, fact: &str, robots: &Names) {
+    pub(crate) fn start_with_fact(&mut self, fact: &str, robots: &Names) {
         if let Some(key) = self.key(fact, robots)
             && self.initial.insert(key.clone(), 1.0).is_none()
         {
@@ -60,7 +60,7 @@ impl Resources {
     }
 
     /// Only a number's first value counts.
-    pub fn start_with_number(&mut self, term: &str, value: f64, robots: &Names) {
+    pub(crate) fn start_with_number(&mut self, term: &str, value: f64, robots: &Names) {
         if let Some(key) = self.key(term, robots) {
             self.initial.entry(key).or_insert(value);
         }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lamma_protocol::internal::Restriction;
+use lamma_protocol::record::Restriction;
 
 /// Of those that are over, the newest are kept.
 const MOST_ENDED: usize = 2_000;
@@ -42,7 +42,7 @@ impl Restrictions {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::RestrictionCause;
+    use lamma_protocol::record::RestrictionCause;
 
     use super::*;
 

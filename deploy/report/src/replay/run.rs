@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::internal::{Entry, MapEntry, RawLine};
-use lamma_protocol::record::{Applied, Change, Plan, Refused, Room};
+use lamma_protocol::record::{Applied, Change, Entry, MapEntry, Plan, RawLine, Refused, Room};
 use serde_json::Value;
 
 use super::beliefs::Beliefs;
@@ -66,7 +65,7 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    pub fn with_missions(missions: Missions) -> Run {
+    pub(crate) fn with_missions(missions: Missions) -> Run {
         Run { missions, ..Run::default() }
     }
 
@@ -146,7 +145,7 @@ impl Run {
                 self.restrictions.update(Moment { logical: now, wall_us: t }, restrictions);
             }
             Entry::Mission(_) => self.mission(&line.json()?),
-            // Logs up to 15a6256 have the ends of threads after the outcome.
+            // A log may have the ends of threads after the outcome.
             Entry::Died { .. } if self.notes.has("outcome") && !self.missions.exist() => return None,
             Entry::Died { name, .. } | Entry::Lost { robot: name, .. } => self.loss(&name, line.json()?),
             // These refusals pass by themselves.
@@ -165,8 +164,7 @@ impl Run {
             | Entry::TimedLiterals { .. }
             | Entry::Metrics(_) => self.notes.replace(line.json()?),
             // Every kind is named, so that a new one is not forgotten here.
-            Entry::Custom(_)
-            | Entry::Fault { .. }
+            Entry::Fault { .. }
             | Entry::Heard { .. }
             | Entry::Note { .. }
             | Entry::Ordered { .. }
@@ -336,7 +334,7 @@ impl Run {
     }
 
     /// Whether the current plan has a step of the robot that has not begun.
-    pub fn has_steps_left(&self, robot: usize) -> bool {
+    pub(crate) fn has_steps_left(&self, robot: usize) -> bool {
         let epoch = self.epoch.unwrap_or(0);
         let begun =
             self.last_step(robot).filter(|step| step.id.epoch == epoch).map_or(0, |step| step.id.number);

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use lamma_protocol::internal::MapEntry;
+use lamma_protocol::record::MapEntry;
 use serde::Serialize;
 
 use super::layout::{Point, distance, layout};
@@ -77,7 +77,7 @@ pub(crate) struct Lane {
 }
 
 impl Site {
-    pub fn of_map(map: &MapEntry) -> Option<Site> {
+    pub(crate) fn of_map(map: &MapEntry) -> Option<Site> {
         let mut site = Site { legend: Legend::of(map), tools: map.tools.clone(), ..Site::default() };
         for place in &map.places {
             site.places.insert(place);
@@ -119,7 +119,7 @@ impl Site {
     }
 
     /// The lower left and the upper right corner.
-    pub fn bounds(&self) -> [Point; 2] {
+    pub(crate) fn bounds(&self) -> [Point; 2] {
         let points = || self.positions.iter().chain(&self.tiles);
         let low = [0, 1].map(|axis| points().map(|point| point[axis]).fold(f64::INFINITY, f64::min));
         let high = [0, 1].map(|axis| points().map(|point| point[axis]).fold(f64::NEG_INFINITY, f64::max));

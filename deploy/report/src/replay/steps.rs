@@ -40,7 +40,7 @@ pub(crate) struct Step {
 }
 
 impl Step {
-    pub fn duration(&self) -> f64 {
+    pub(crate) fn duration(&self) -> f64 {
         self.applied.end - self.applied.start
     }
 }
@@ -71,19 +71,19 @@ impl Steps {
         self.last_to_end.map_or(0.0, |index| self.all[index].applied.end)
     }
 
-    pub fn open_epoch(&mut self, epoch: u64) {
+    pub(crate) fn open_epoch(&mut self, epoch: u64) {
         let start = (self.now(), self.last_to_end);
         self.epochs.entry(epoch).or_insert(start);
     }
 
     /// A team without work begins the newest epoch only when a goal arrives.
-    pub fn postpone_epoch(&mut self, time: f64) {
+    pub(crate) fn postpone_epoch(&mut self, time: f64) {
         if let Some((start, _)) = self.epochs.values_mut().next_back() {
             *start = start.max(time);
         }
     }
 
-    pub fn epoch_start(&self, epoch: u64) -> f64 {
+    pub(crate) fn epoch_start(&self, epoch: u64) -> f64 {
         self.epochs.get(&epoch).map_or(0.0, |(start, _)| *start)
     }
 
@@ -91,7 +91,7 @@ impl Steps {
         self.index.get(&id).map(|index| &self.all[*index])
     }
 
-    pub fn add_plan(&mut self, plan: Plan, robots: &mut Names) {
+    pub(crate) fn add_plan(&mut self, plan: Plan, robots: &mut Names) {
         for step in plan.steps {
             let id = StepId { epoch: plan.epoch, robot: robots.insert(&step.robot), number: step.step };
             self.planned.insert(id, step);
@@ -99,7 +99,7 @@ impl Steps {
     }
 
     /// Records the begin or the end of a step, and gives its index.
-    pub fn record(&mut self, robot: usize, t: u64, kind: Kind, mut applied: Applied) -> usize {
+    pub(crate) fn record(&mut self, robot: usize, t: u64, kind: Kind, mut applied: Applied) -> usize {
         let id = StepId { epoch: applied.epoch, robot, number: applied.step };
         let begun = self.index.get(&id).copied().filter(|index| self.all[*index].kind == Kind::Open);
         let index = begun.unwrap_or(self.all.len());
@@ -120,7 +120,7 @@ impl Steps {
     }
 
     /// One for each step.
-    pub fn delays(&self, robots: &Names) -> Vec<Delay> {
+    pub(crate) fn delays(&self, robots: &Names) -> Vec<Delay> {
         let mut previous: Vec<Option<usize>> = vec![None; robots.all().len()];
         let end = |index: usize| self.all[index].applied.end;
         let mut delays = Vec::with_capacity(self.all.len());

@@ -22,7 +22,7 @@ pub(crate) struct HiddenFact<'a> {
 }
 
 impl Subject<'_> {
-    pub fn was_ever_wrong(&self) -> bool {
+    pub(crate) fn was_ever_wrong(&self) -> bool {
         self.facts.iter().any(|fact| fact.held.0 != fact.believed.0)
     }
 }
@@ -53,7 +53,7 @@ pub(crate) fn subjects(run: &Run) -> Vec<Subject<'_>> {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::RawLine;
+    use lamma_protocol::record::RawLine;
     use serde_json::{Value, json};
 
     use super::*;

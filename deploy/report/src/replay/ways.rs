@@ -21,7 +21,7 @@ impl<'a> Floor<'a> {
     }
 
     /// The corners of a short way around the furniture, without its ends. Empty if the way is straight or there is none.
-    pub fn corners(&self, from: Point, to: Point) -> Vec<Point> {
+    pub(crate) fn corners(&self, from: Point, to: Point) -> Vec<Point> {
         let (Some(mut at), Some(goal)) = (self.nearest(from), self.nearest(to)) else { return Vec::new() };
         let edges = |tile: usize| self.neighbours(tile).map(|next| (next, 1.0));
         let remaining = lamma_roadmap::distances(self.tiles.len(), [goal], edges);

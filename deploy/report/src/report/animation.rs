@@ -6,7 +6,7 @@ mod work;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use lamma_protocol::internal::{counted, is_channel};
+use lamma_protocol::{counted, is_channel};
 
 use crate::replay::deliveries::deliveries;
 use crate::replay::facts::Spans;

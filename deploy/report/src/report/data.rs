@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::is_channel;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 

@@ -51,7 +51,7 @@ impl Page {
     }
 
     /// The page with this JSON as its data. Each `<` is escaped, so that a user's text cannot end the script element.
-    pub fn of_json(self, json: &str) -> String {
+    pub(crate) fn of_json(self, json: &str) -> String {
         let (id, title) = match self {
             Page::Run | Page::LiveRun | Page::ControlledRun => ("record", "Run report"),
             Page::Suite => ("suite", "Report of multiple runs"),

@@ -14,10 +14,9 @@ use axum::http::{HeaderValue, StatusCode, Uri, header};
 use axum::middleware::{self, Next};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
-use lamma_http::internal::{Clients, is_token, new_token, page_controls, serve_plain};
+use lamma_http::{Clients, is_token, new_token, page_controls, serve_plain};
 use lamma_team::error::Failure;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::replace_file_with_mode;
+use lamma_team::standing::{TeamDir, replace_file_with_mode};
 use tokio::sync::watch;
 
 use super::data::Data;

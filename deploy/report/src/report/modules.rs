@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use lamma_team::record::internal::{Module, ModuleCall, module_calls, shortened};
+use lamma_team::record::{Module, ModuleCall, module_calls, shortened};
 use serde::Serialize;
 
 /// The bytes of all calls that a page shows in full. More would enlarge a benchmark's report, which has a page for each

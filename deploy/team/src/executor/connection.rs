@@ -68,7 +68,7 @@ pub(super) struct Connection {
 
 impl Connection {
     /// Keeps the link up until the robot drops the receiver of the notices.
-    pub async fn maintain(self, endpoint: Endpoint, site: Result<Arc<Site>, String>) {
+    pub(crate) async fn maintain(self, endpoint: Endpoint, site: Result<Arc<Site>, String>) {
         match endpoint {
             // Boxed, so that each of thousands of sockets does not hold the room for them.
             Endpoint::Command { line, directory } => Box::pin(self.supervise(&line, &directory)).await,

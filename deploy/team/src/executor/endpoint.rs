@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::os::unix::net::SocketAddr;
 use std::path::PathBuf;
 
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::is_channel;
 use lamma_vda5050::{Broker, UrlError};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 /// Where a robot's executor is, on the robot's host.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Endpoint {
     /// A shell command, started as a child of the robot's process.
     Command {
@@ -23,7 +22,6 @@ pub enum Endpoint {
     /// A Unix socket on which a program listens.
     Socket(PathBuf),
     /// A vehicle that speaks VDA 5050.
-    #[non_exhaustive]
     Vehicle {
         /// Its MQTT broker.
         url: String,
@@ -34,7 +32,6 @@ pub enum Endpoint {
 
 /// A value of `--executor` that cannot be used.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum EndpointError {
     /// Nothing follows the robots.
     #[error("--executor needs a command, unix:PATH or vda5050:URL")]
@@ -83,14 +80,12 @@ impl Executors {
     }
 
     /// With the executor of the actions without a robot: `COMMAND` or `unix:PATH`.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_equipment(self, equipment: Option<String>) -> Self {
         Executors { equipment, ..self }
     }
 
     /// Whether the equipment has an executor.
-    #[doc(hidden)]
     pub fn has_equipment(&self) -> bool {
         self.equipment.is_some()
     }
@@ -108,7 +103,7 @@ impl Executors {
     }
 
     /// The endpoint of each robot that has one. `ROBOT[,ROBOT]=…` takes precedence over a value for all robots.
-    pub fn assign(&self, team: &[&str]) -> Result<BTreeMap<String, Endpoint>, EndpointError> {
+    pub(crate) fn assign(&self, team: &[&str]) -> Result<BTreeMap<String, Endpoint>, EndpointError> {
         let (channels, team): (Vec<&str>, Vec<&str>) = team.iter().partition(|name| is_channel(name));
         let equipment = self.equipment()?;
         let channels = channels.into_iter().filter_map(|name| Some((name.to_owned(), equipment.clone()?)));

@@ -10,14 +10,12 @@ use std::task::Waker;
 use std::thread::JoinHandle;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{DriverError, End, drive_typed};
-use lamma_bus::internal::Settings;
-use lamma_coordinator::Team;
-use lamma_protocol::internal::EQUIPMENT;
+use lamma_bus::driver::{DriverError, End, Settings, drive};
+use lamma_planning::team::Team;
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, Node};
+use lamma_protocol::{AgentId, EQUIPMENT, Node};
+use lamma_robot::executor::LinkedRobot;
 use lamma_robot::executor::wire::{FromExecutor, LinkEvent, ToExecutor};
-use lamma_robot::executor::{LinkedDone, LinkedRobot};
 use lamma_robot::{Robot, RobotConfig};
 use tokio::sync::mpsc;
 
@@ -78,17 +76,17 @@ impl EquipmentChannel {
     }
 
     /// Its name on the bus.
-    pub fn node(&self) -> Node {
+    pub(crate) fn node(&self) -> Node {
         Node::Robot(self.agent)
     }
 
     /// Drives it until the run is over.
-    pub fn drive(self, bus: &mut dyn Bus, settings: Settings<'_, LinkedDone>) -> Result<End, DriverError> {
+    pub(crate) fn drive(self, bus: &mut dyn Bus, settings: Settings<'_>) -> Result<End, DriverError> {
         let node = self.node();
         self.waker.get_or_init(|| bus.waker());
         let mut port = Channels::default();
         port.add(node, self.notices);
-        let end = drive_typed(&mut [(node, self.machine)], bus, settings, Vec::new(), Some(&mut port));
+        let end = drive(&mut [(node, self.machine)], bus, settings, Vec::new(), Some(&mut port));
         drop(port);
         drop(self.connection);
         end

@@ -9,8 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Wake, Waker};
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{DriverError, End, Port, Worker, drive_typed};
-use lamma_bus::internal::Settings;
+use lamma_bus::driver::{DriverError, End, Port, Settings, Worker, drive};
 use lamma_protocol::Node;
 use lamma_protocol::status::Session;
 use lamma_robot::executor::wire::{LinkEvent, ToExecutor};
@@ -110,20 +109,7 @@ pub fn drive_robots(
     executors: &BTreeMap<String, Endpoint>,
     folder: &Path,
     bus: &mut dyn Bus,
-    settings: lamma_bus::driver::Settings<'_, LinkedDone>,
-    planner: Worker<RobotJob, RobotDone>,
-) -> Result<End, DriverError> {
-    drive_robots_typed(robots, executors, folder, bus, settings.into(), planner)
-}
-
-/// [`drive_robots`] with a sink for typed events.
-#[doc(hidden)]
-pub fn drive_robots_typed(
-    robots: Vec<(Node, String, Robot)>,
-    executors: &BTreeMap<String, Endpoint>,
-    folder: &Path,
-    bus: &mut dyn Bus,
-    settings: Settings<'_, LinkedDone>,
+    settings: Settings<'_>,
     mut planner: Worker<RobotJob, RobotDone>,
 ) -> Result<End, DriverError> {
     let (mut machines, mut channels, mut connections) = (Vec::new(), Channels::default(), Vec::new());
@@ -149,7 +135,7 @@ pub fn drive_robots_typed(
     }
     let plan = move |job, cancel: &AtomicBool| LinkedDone::Planned(planner(job, cancel));
     if connections.is_empty() {
-        return drive_typed(&mut machines, bus, settings, vec![Box::new(plan)], None);
+        return drive(&mut machines, bus, settings, vec![Box::new(plan)], None);
     }
     let node = bus.node();
     let no_thread = |error: std::io::Error| DriverError::NoThread { node, reason: error.to_string() };
@@ -160,7 +146,7 @@ pub fn drive_robots_typed(
     let runtime = runtime.enable_all().build().map_err(no_thread)?;
     let serve = move || runtime.block_on(async { JoinSet::from_iter(connections).join_all().await });
     let thread = std::thread::Builder::new().name("executors".into()).spawn(serve).map_err(no_thread)?;
-    let end = drive_typed(&mut machines, bus, settings, vec![Box::new(plan)], Some(&mut channels));
+    let end = drive(&mut machines, bus, settings, vec![Box::new(plan)], Some(&mut channels));
     // Closing the channels ends the connections, and with them the children.
     drop(channels);
     drop(thread.join());

@@ -32,7 +32,7 @@ pub fn guard(task: &mut TeamTask, faults: &[Fault]) {
 }
 
 /// The same for the starts of durative actions.
-pub fn guard_durative(timing: &mut Timing, faults: &[Fault]) {
+pub(crate) fn guard_durative(timing: &mut Timing, faults: &[Fault]) {
     for action in &mut timing.durative {
         if let Some((predicate, actor)) = guard_of(&action.name, faults).zip(action.params.first()) {
             let able = Condition::Atom(Atom { predicate, args: vec![Term::Variable(actor.name.clone())] });

@@ -4,9 +4,16 @@
 use std::time::Duration;
 
 pub use lamma_bus::faulty::Moment;
+use serde::{Deserialize, Serialize};
 
-/// A fault.
-#[derive(Clone, Debug, PartialEq)]
+use super::outage::{Onset, Outage};
+use super::rate::FailureRate;
+use super::slowdown::Slowdown;
+use super::target::Target;
+
+/// A fault. It is stored as it is written.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
 pub enum Fault {
     /// To a process.
     Process(Whom, Blow, Point),
@@ -16,15 +23,21 @@ pub enum Fault {
     World(String, Trigger, Mishap),
     /// To the language model.
     Model(Nonsense),
+    /// Members are silent for a span of logical time.
+    Outage(Outage),
+    /// `slow`.
+    Slowdown(Slowdown),
+    /// `fail` at a rate.
+    Failures(FailureRate),
 }
 
 /// When a fault of the world happens.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Trigger {
     /// Before this step of the robot, counted from 1.
     Step(u64),
     /// See [`Point::Time`].
-    Time(u64),
+    Time(f64),
 }
 
 /// Whom it befalls.
@@ -95,7 +108,7 @@ pub enum Nonsense {
 }
 
 /// When it happens. Steps are counted from 1 over the whole run: a robot's own, the team's for the others.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Point {
     /// From the beginning, or as soon as the thing is held.
     Start,
@@ -104,7 +117,7 @@ pub enum Point {
     /// At a step.
     Step(Moment, u64),
     /// At a logical time: after every step that starts earlier, and before all others.
-    Time(u64),
+    Time(f64),
     /// When the coordinator comes to this phase.
     Phase(Phase),
     /// So long after another fault of the run has landed, counted from 1.
@@ -143,8 +156,16 @@ impl Fault {
             Fault::World(robot, ..)
             | Fault::Process(Whom::Robot(robot), ..)
             | Fault::Link(Some(Whom::Robot(robot)), ..) => Some(robot),
-            Fault::Process(..) | Fault::Link(..) | Fault::Model(_) => None,
+            Fault::Outage(outage) => outage.robot(),
+            Fault::Slowdown(Slowdown { target: Target::Robot(robot), .. })
+            | Fault::Failures(FailureRate { target: Target::Robot(robot), .. }) => Some(robot),
+            _ => None,
         }
+    }
+
+    /// Whether it lasts or recurs in logical time. All others strike once, and are numbered first.
+    pub fn is_ongoing(&self) -> bool {
+        matches!(self, Fault::Outage(_) | Fault::Slowdown(_) | Fault::Failures(_))
     }
 
     /// Whether it removes a robot for good.
@@ -157,11 +178,14 @@ impl Fault {
     }
 
     /// Its logical time, if it has one.
-    pub fn time(&self) -> Option<u64> {
+    pub fn time(&self) -> Option<f64> {
         match self {
             Fault::World(_, Trigger::Time(time), _)
             | Fault::Process(_, _, Point::Time(time))
-            | Fault::Link(_, _, Point::Time(time), _) => Some(*time),
+            | Fault::Link(_, _, Point::Time(time), _)
+            | Fault::Outage(Outage { onset: Onset::Time(time), .. })
+            | Fault::Slowdown(Slowdown { from: time, .. }) => Some(*time),
+            Fault::Failures(_) | Fault::Outage(Outage { onset: Onset::Rate(_), .. }) => Some(0.0),
             _ => None,
         }
     }

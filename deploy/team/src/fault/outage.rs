@@ -1,11 +1,9 @@
-//! Outages in logical time, which the released [`Fault`](super::grammar::Fault) has no variant for.
+//! Outages in logical time.
 
-use std::fmt;
-
+use lamma_bus::faulty::Moment;
 use lamma_domains::seed::Seed;
-use lamma_protocol::internal::OutageCause;
+use lamma_protocol::OutageCause;
 
-use super::grammar::{Moment, Point};
 use super::target::Target;
 
 /// The longest outage and the longest detection delay, in logical time.
@@ -62,7 +60,7 @@ impl Outage {
     }
 
     /// Whether the coordinator is silent.
-    pub fn hits_coordinator(&self) -> bool {
+    pub(crate) fn hits_coordinator(&self) -> bool {
         matches!(self.members, Members::Coordinator | Members::All)
     }
 
@@ -70,24 +68,5 @@ impl Outage {
     pub fn is_drawn(&self) -> bool {
         matches!(self.onset, Onset::Rate(rate) if rate > 0.0)
             || matches!(self.members, Members::Robots(Target::Share(share)) if share > 0.0 && share < 1.0)
-    }
-}
-
-impl fmt::Display for Outage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} ", self.cause.name())?;
-        match (&self.members, self.onset) {
-            (Members::Robots(Target::Share(1.0)), Onset::Rate(_)) => f.write_str("each")?,
-            (Members::Robots(target), _) => target.fmt(f)?,
-            (Members::Coordinator, _) => f.write_str("coordinator")?,
-            (Members::All, _) => f.write_str("all")?,
-        }
-        match self.onset {
-            Onset::Time(time) => write!(f, " at time {time}")?,
-            Onset::Step(moment, step) => Point::Step(moment, step).fmt(f)?,
-            Onset::Rate(rate) => write!(f, " at rate {rate}")?,
-        }
-        let word = if self.cause == OutageCause::Kill { "back" } else { "for" };
-        self.length.map_or(Ok(()), |length| write!(f, " {word} {length}"))
     }
 }

@@ -10,9 +10,8 @@ use std::time::Duration;
 use super::grammar::{
     Blow, Fault, KINDS, Mishap, Moment, NONSENSE, PHASES, Phase, Point, Trigger, Weather, Whom,
 };
-use super::outage::Outage;
 use super::rate::FailureRate;
-use super::slowdown::{Injection, Slowdown};
+use super::slowdown::Slowdown;
 use super::target::Target;
 use super::words::{Word, Wrong, unknown, words};
 
@@ -36,6 +35,14 @@ impl FromStr for Fault {
     }
 }
 
+impl TryFrom<String> for Fault {
+    type Error = Wrong;
+
+    fn try_from(text: String) -> Result<Fault, Wrong> {
+        text.parse()
+    }
+}
+
 /// The words of a text without lists.
 fn single(text: &str) -> Result<Vec<Word>, Wrong> {
     let words = words(text)?;
@@ -45,41 +52,6 @@ fn single(text: &str) -> Result<Vec<Word>, Wrong> {
         return Err(Wrong { text: text.into(), place: list.place.clone(), what });
     }
     Ok(words)
-}
-
-/// All faults of a run.
-pub fn injections(lines: &[String]) -> Result<Vec<Injection>, Wrong> {
-    lines.iter().map(|line| parse_injection(line, &single(line)?)).collect()
-}
-
-/// Those of a run's faults that are numbered first: the ones that a [`Fault`] can hold, except for a fractional time.
-pub fn numbered(lines: &[String]) -> Result<Vec<Injection>, Wrong> {
-    Ok(injections(lines)?.into_iter().filter(|it| it.fault().is_some()).collect())
-}
-
-/// The others: slowdowns, rates of failures and outages.
-pub fn ongoing(lines: &[String]) -> Result<Vec<Injection>, Wrong> {
-    Ok(injections(lines)?.into_iter().filter(|it| it.fault().is_none()).collect())
-}
-
-/// The outages among the faults of a run, each with its number.
-pub fn outages(lines: &[String]) -> Result<Vec<(u32, Outage)>, Wrong> {
-    let all = (1..).zip(numbered(lines)?.into_iter().chain(ongoing(lines)?));
-    Ok(all
-        .filter_map(|(id, it)| if let Injection::Outage(it) = it { Some((id, it)) } else { None })
-        .collect())
-}
-
-/// The slowdowns among the faults of a run.
-pub fn slowdowns(lines: &[String]) -> Result<Vec<Slowdown>, Wrong> {
-    let slowdown = |injection| if let Injection::Slowdown(it) = injection { Some(it) } else { None };
-    Ok(ongoing(lines)?.into_iter().filter_map(slowdown).collect())
-}
-
-/// The rates of failures among the faults of a run.
-pub fn failure_rates(lines: &[String]) -> Result<Vec<FailureRate>, Wrong> {
-    let rate = |injection| if let Injection::Failures(it) = injection { Some(it) } else { None };
-    Ok(ongoing(lines)?.into_iter().filter_map(rate).collect())
 }
 
 /// Whether a fault is written with `at rate`. Its `each` then means all robots in one run.
@@ -94,36 +66,17 @@ pub(super) fn killed_share(text: &str, words: &[Word]) -> Result<Option<f64>, Wr
     is_share.then(|| reader.share()).transpose()
 }
 
-/// As [`parse`], for all that `--fault` takes.
-pub(super) fn parse_injection(text: &str, words: &[Word]) -> Result<Injection, Wrong> {
+/// Reads the words of a fault; of a list its first word.
+pub(super) fn parse(text: &str, words: &[Word]) -> Result<Fault, Wrong> {
     let mut reader = Reader { text, words, next: 0 };
     if let Some(cause) = outages::cause_of(words) {
-        return reader.outage(cause).map(Injection::Outage);
+        return reader.outage(cause).map(Fault::Outage);
     }
     if words.iter().map(Word::text).skip(2).take(2).eq(["at", "rate"]) {
-        return reader.failure_rate().map(Injection::Failures);
+        return reader.failure_rate().map(Fault::Failures);
     }
     if reader.took("slow") {
-        return reader.slowdown().map(Injection::Slowdown);
-    }
-    let at_time = words.windows(3).position(|it| it[0].text() == "at" && it[1].text() == "time");
-    let Some(at) = at_time.map(|at| at + 2).filter(|at| words[*at].text().parse::<u64>().is_err()) else {
-        return parse(text, words).map(Injection::Fault);
-    };
-    reader.next = at;
-    let (time, mut rounded) = (reader.logical_time()?, words.to_vec());
-    rounded[at].choices = vec![time.floor().to_string()];
-    let fault = parse(text, &rounded)?;
-    Ok(if time.fract() == 0.0 { Injection::Fault(fault) } else { Injection::Fractional(fault, time) })
-}
-
-/// Reads the words of a fault; of a list its first word.
-pub fn parse(text: &str, words: &[Word]) -> Result<Fault, Wrong> {
-    let mut reader = Reader { text, words, next: 0 };
-    if let Some(cause) = outages::cause_of(words) {
-        reader.outage(cause)?;
-        return Err(reader
-            .at(0, "`Fault` cannot represent an outage in logical time: pass it to `Team::fault` as text"));
+        return reader.slowdown().map(Fault::Slowdown);
     }
     let fault = reader.fault()?;
     let instant = matches!(fault, Fault::World(..) | Fault::Process(Whom::Robot(_), Blow::Kill(None), _));
@@ -245,9 +198,6 @@ impl<'a> Reader<'a> {
                 let wrong = || self.at(self.next - 1, unknown(word, "language model fault", &known));
                 found.map(|(_, harm)| Fault::Model(*harm)).ok_or_else(wrong)
             }
-            "slow" => {
-                Err(self.at(0, "`Fault` cannot represent a slowdown: pass it to `Team::fault` as text"))
-            }
             _ => Err(self.at(0, unknown(kind, "fault", &KINDS))),
         }
     }
@@ -297,7 +247,7 @@ impl<'a> Reader<'a> {
         let trigger = if self.words.get(self.next + 1).is_some_and(|word| word.text() == "time") {
             self.expect("at", "write `at time 3`")?;
             self.next += 1;
-            Trigger::Time(self.whole_time()?)
+            Trigger::Time(self.logical_time()?)
         } else {
             self.expect(word, form(kind))?;
             Trigger::Step(self.step()?)
@@ -434,7 +384,7 @@ impl<'a> Reader<'a> {
             "before" => Point::Step(Moment::Before, self.step()?),
             "during" => Point::Step(Moment::During, self.step()?),
             "after" => Point::Step(Moment::After, self.step()?),
-            _ if self.took("time") => Point::Time(self.whole_time()?),
+            _ if self.took("time") => Point::Time(self.logical_time()?),
             _ => Point::At(self.time()?),
         })
     }
@@ -453,12 +403,6 @@ impl<'a> Reader<'a> {
             "`{word}` is not a logical time: write a number of 0 or more, in the same unit as the makespan"
         );
         time.map(f64::abs).ok_or_else(|| self.at(self.next - 1, what))
-    }
-
-    fn whole_time(&mut self) -> Result<u64, Wrong> {
-        self.logical_time()?;
-        let what = "the time of a `Fault` is a whole number: pass the fault to `Team::fault` as text";
-        self.words[self.next - 1].text().parse().map_err(|_| self.at(self.next - 1, what))
     }
 
     fn step(&mut self) -> Result<u64, Wrong> {
@@ -487,24 +431,26 @@ impl<'a> Reader<'a> {
             .ok_or_else(|| self.at(self.next - 1, format!("`{word}` is not a probability: write 30% or 0.3")))
     }
 
-    /// `250us`, `20ms`, `1.5s`, `2min`.
     fn time(&mut self) -> Result<Duration, Wrong> {
         let word = self.take("a time, such as 2s")?;
-        let split = word.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(word.len());
-        let (number, unit) = word.split_at(split);
-        let scale = match unit {
-            "us" => Some(1e-6),
-            "ms" => Some(1e-3),
-            "s" => Some(1.0),
-            "min" => Some(60.0),
-            _ => None,
-        };
-        let seconds = number.parse::<f64>().ok().zip(scale).map(|(n, scale)| n * scale);
-        let seconds = seconds.filter(|s| (0.0..=LONGEST).contains(s));
-        let wrong =
-            || self.at(self.next - 1, format!("`{word}` is not a duration: write 20ms, 1.5s or 2min"));
-        seconds.map(Duration::from_secs_f64).ok_or_else(wrong)
+        duration(word).ok_or_else(|| {
+            self.at(self.next - 1, format!("`{word}` is not a duration: write 20ms, 1.5s or 2min"))
+        })
     }
+}
+
+/// `250us`, `20ms`, `1.5s`, `2min`.
+pub(super) fn duration(word: &str) -> Option<Duration> {
+    let (number, unit) = word.split_at(word.find(|c: char| c.is_ascii_alphabetic())?);
+    let scale = match unit {
+        "us" => 1e-6,
+        "ms" => 1e-3,
+        "s" => 1.0,
+        "min" => 60.0,
+        _ => return None,
+    };
+    let seconds = number.parse::<f64>().ok()? * scale;
+    (0.0..=LONGEST).contains(&seconds).then(|| Duration::from_secs_f64(seconds))
 }
 
 #[cfg(test)]
@@ -551,7 +497,7 @@ mod tests {
     #[test]
     fn a_slowdown_is_read_as_it_is_written_or_refused_with_the_reason() {
         for text in ["slow r1 at time 3 by 5", "slow 12.5% at time 0 by 1.5 for 20"] {
-            assert_eq!(slowdowns(&[text.into()]).expect(text)[0].to_string(), text);
+            assert_eq!(text.parse::<Fault>().expect(text).to_string(), text);
         }
         for (text, says) in [
             ("slow", "the target"),
@@ -563,7 +509,7 @@ mod tests {
             ("slow r1 at time 3 by 5 for 2s", "not a logical time"),
             ("slow r1 at time 3 by 5 back", "unexpected `back`"),
         ] {
-            let wrong = slowdowns(&[text.into()]).expect_err(text);
+            let wrong = text.parse::<Fault>().expect_err(text);
             assert!(wrong.what.contains(says), "{wrong}");
         }
     }
@@ -584,10 +530,8 @@ mod tests {
             ("loss NaN", 5, "write 30% or 0.3"),
             ("loss 30% before 3", 17, "specify whose step it is"),
             ("fail robot2 before 3", 12, "expected `at`"),
-            ("pause robot2 at time 2", 0, "as text"),
             ("loss 30% at time 2", 0, "wall clock"),
             ("kill robot2 at time 2s", 20, "not a logical time"),
-            ("kill robot2 at time 2.5", 20, "whole number"),
             ("lm timeou", 3, "did you mean `timeout`?"),
             ("kill robot2 before [1, 2]", 19, "lamma fault run"),
         ] {

@@ -6,8 +6,7 @@ use lamma_domains::seed::Seed;
 use serde::{Deserialize, Serialize};
 
 use super::grammar::{Fault, Point, Trigger};
-use super::reading::{has_rate, killed_share, parse, parse_injection};
-use super::slowdown::Injection;
+use super::reading::{has_rate, killed_share, parse};
 use super::target::Target;
 use super::words::{Word, Wrong, words};
 
@@ -38,39 +37,28 @@ impl Course {
         Course { steps: team.into_iter().map(|name| (name.to_string(), 0)).collect(), ..Course::default() }
     }
 
-    /// As [`sweep`], for all that `--fault` takes. Each item has the faults of one run: several for a killed share.
-    #[doc(hidden)]
-    pub fn injections(
-        &self,
-        text: &str,
-        seed: u64,
-        earlier: &[Injection],
-    ) -> Result<Vec<Vec<Injection>>, Wrong> {
-        let taken: Vec<&str> = earlier.iter().filter_map(Injection::robot).collect();
+    /// All that a line stands for, in its order. Each item has the faults of one run: several for a killed share. `any`
+    /// avoids the robots named by `earlier` faults of the same run.
+    pub fn faults(&self, text: &str, seed: u64, earlier: &[Fault]) -> Result<Vec<Vec<Fault>>, Wrong> {
+        let taken: Vec<&str> = earlier.iter().filter_map(Fault::robot).collect();
         expand(text, self, seed, &taken)?
             .iter()
             .map(|line| self.together(text, line, seed, earlier))
             .collect()
     }
 
-    fn together(
-        &self,
-        text: &str,
-        line: &[Word],
-        seed: u64,
-        earlier: &[Injection],
-    ) -> Result<Vec<Injection>, Wrong> {
-        let as_written = parse_injection(text, line)?;
+    fn together(&self, text: &str, line: &[Word], seed: u64, earlier: &[Fault]) -> Result<Vec<Fault>, Wrong> {
+        let as_written = parse(text, line)?;
         let Some(share) = killed_share(text, line)? else { return Ok(vec![as_written]) };
         let team = Vec::from_iter(self.steps.iter().map(|(name, _)| name.as_str()));
         let kill = |robot: &str| {
             let mut line = line.to_vec();
             line[1].choices = vec![robot.into()];
-            parse_injection(text, &line)
+            parse(text, &line)
         };
         let drawn = |share: f64| Target::Share(share).robots(&team, Seed::new(seed, &["kill"]));
-        let losses = earlier.iter().filter(|it| it.fault().is_some_and(Fault::loses_a_robot));
-        let lost = BTreeSet::from_iter(losses.filter_map(Injection::robot));
+        let losses = earlier.iter().filter(|it| it.loses_a_robot());
+        let lost = BTreeSet::from_iter(losses.filter_map(Fault::robot));
         let left = drawn(1.0).into_iter().filter(|robot| !lost.contains(robot));
         left.take(drawn(share).len()).map(kill).collect()
     }
@@ -85,12 +73,6 @@ impl Course {
         let own = self.steps.iter().find(|(robot, _)| robot.eq_ignore_ascii_case(name));
         own.map_or_else(|| self.steps.iter().map(|(_, steps)| steps).sum(), |(_, steps)| *steps)
     }
-}
-
-/// All faults that a line stands for, in its order. `any` avoids the robots named by `earlier` faults of the same run.
-pub fn sweep(text: &str, course: &Course, seed: u64, earlier: &[Fault]) -> Result<Vec<Fault>, Wrong> {
-    let taken: Vec<&str> = earlier.iter().filter_map(Fault::robot).collect();
-    expand(text, course, seed, &taken)?.iter().map(|line| parse(text, line)).collect()
 }
 
 /// The words of each fault that a line stands for.
@@ -189,7 +171,7 @@ fn widen(
         return Ok(None);
     };
     // Whose steps they are: with a step in place of the word the line is a fault and tells.
-    let one = parse_injection(text, &with(at, vec!["1".into()])[0])?;
+    let one = parse(text, &with(at, vec!["1".into()])[0])?;
     let robot = one.robot().filter(|name| !name.ends_with('%'));
     let who = robot.unwrap_or(TEAM);
     let steps = if course.is_known() { course.of(who) } else { EARLY };
@@ -230,7 +212,7 @@ pub fn never(fault: &Fault, course: &Course) -> Option<String> {
     let step = match fault {
         Fault::World(_, Trigger::Step(step), _) => *step,
         Fault::Process(_, _, Point::Step(_, step)) | Fault::Link(_, _, Point::Step(_, step), _) => *step,
-        Fault::Process(..) | Fault::Link(..) | Fault::World(..) | Fault::Model(_) => return None,
+        _ => return None,
     };
     let (who, steps) = (whose(fault), course.of(whose(fault)));
     (step > steps).then(|| match steps {

@@ -4,8 +4,6 @@ use std::fmt;
 
 use lamma_domains::seed::Seed;
 
-use super::writing::percent;
-
 /// The robots that a fault hits.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Target {
@@ -36,4 +34,9 @@ impl fmt::Display for Target {
             Target::Share(share) => f.write_str(&percent(*share)),
         }
     }
+}
+
+/// A share as it is read, without the noise of binary fractions.
+pub(super) fn percent(share: f64) -> String {
+    format!("{}%", (share * 1e8).round() / 1e6)
 }

@@ -3,7 +3,12 @@
 use std::fmt;
 use std::time::Duration;
 
+use lamma_protocol::OutageCause;
+
 use super::grammar::{Blow, Fault, Mishap, Moment, NONSENSE, Phase, Point, Trigger, Weather, Whom};
+use super::outage::{Members, Onset, Outage};
+use super::target::Target;
+use super::target::percent;
 
 /// A time as it is read.
 struct Time(Duration);
@@ -17,11 +22,6 @@ impl fmt::Display for Time {
             us => write!(f, "{us}us"),
         }
     }
-}
-
-/// A share as it is read, without the noise of binary fractions.
-pub(super) fn percent(share: f64) -> String {
-    format!("{}%", (share * 1e8).round() / 1e6)
 }
 
 impl fmt::Display for Whom {
@@ -100,6 +100,34 @@ impl fmt::Display for Fault {
                 let name = NONSENSE.iter().find(|(_, known)| known == harm).map_or("", |(name, _)| name);
                 write!(f, "lm {name}")
             }
+            Fault::Outage(outage) => outage.fmt(f),
+            Fault::Slowdown(slowdown) => slowdown.fmt(f),
+            Fault::Failures(failures) => failures.fmt(f),
         }
+    }
+}
+
+impl From<Fault> for String {
+    fn from(fault: Fault) -> String {
+        fault.to_string()
+    }
+}
+
+impl fmt::Display for Outage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} ", self.cause.name())?;
+        match (&self.members, self.onset) {
+            (Members::Robots(Target::Share(1.0)), Onset::Rate(_)) => f.write_str("each")?,
+            (Members::Robots(target), _) => target.fmt(f)?,
+            (Members::Coordinator, _) => f.write_str("coordinator")?,
+            (Members::All, _) => f.write_str("all")?,
+        }
+        match self.onset {
+            Onset::Time(time) => write!(f, " at time {time}")?,
+            Onset::Step(moment, step) => Point::Step(moment, step).fmt(f)?,
+            Onset::Rate(rate) => write!(f, " at rate {rate}")?,
+        }
+        let word = if self.cause == OutageCause::Kill { "back" } else { "for" };
+        self.length.map_or(Ok(()), |length| write!(f, " {word} {length}"))
     }
 }

@@ -3,9 +3,11 @@
 
 use std::str::FromStr;
 
-use lamma_coordinator::{Recovery, Understanding};
 use lamma_domains::seed::Seed;
+use lamma_machine::machine::Recovery;
 use lamma_pddl::ast::Condition;
+use lamma_planning::mission::Subjects;
+use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::timing::Time;
 use lamma_world::parse_goal;
 
@@ -140,7 +142,7 @@ pub(crate) fn of_run(spec: &RunSpec, world: &World) -> Result<Vec<Time>, Failure
         ),
         (!spec.method.divide, "--without S, which merges all goals into one job: remove that option"),
         (
-            matches!(spec.options.recovery, Recovery::None | Recovery::Retry),
+            matches!(spec.options.coordinator.recovery, Recovery::None | Recovery::Retry),
             "--recovery none or retry, which allocate only once: use repair or replan",
         ),
         (!spec.hidden()?.is_empty(), "hidden state: pass --reveal, or remove --hide"),
@@ -155,7 +157,7 @@ pub(crate) fn of_run(spec: &RunSpec, world: &World) -> Result<Vec<Time>, Failure
     ];
     match conflicts.into_iter().find(|(applies, _)| *applies) {
         Some((_, what)) => refusal(what),
-        None => Arrivals::times(spec, Understanding::of_parts_in(&goal, domain).subgoals.len()),
+        None => Arrivals::times(spec, MissionSpec::of_parts(&goal, &Subjects::of(domain)).subgoals.len()),
     }
 }
 

@@ -8,9 +8,9 @@ use super::clock::delays_step_kill;
 use super::stage::restarts;
 use super::{arrivals, disturbance};
 use crate::error::Failure;
+use crate::fault::LONGEST_OUTAGE;
+use crate::fault::bus_faults::misleading;
 use crate::fault::grammar::{Blow, Fault, Mishap, Point, Weather, Whom};
-use crate::fault::internal::{Injection, LONGEST_OUTAGE, numbered, ongoing, outages};
-use crate::fault::partition::misleading;
 use crate::fault::words::Wrong;
 use crate::run::given_plan;
 use crate::run::spec::RunSpec;
@@ -22,41 +22,43 @@ const MOST_RESTARTS: usize = 40;
 /// Checks the faults, the arrivals and the given plan of a run before anything starts.
 pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
     spec.faults()?;
+    if spec.has_events() && matches!(world, World::Team(_)) {
+        return Err(Failure::bad_input(
+            "--events and --random-events only apply to household scenes: use --fault with `disturb` or `fail` instead",
+        ));
+    }
     given_plan::of_run(spec)?;
     if let Some(warning) = spec.fault_bus.as_deref().and_then(|text| misleading(text, &spec.source.names())) {
         eprintln!("warning: {warning}");
     }
-    let faults = spec.injected()?;
+    let faults = spec.injected();
     let place = Place { team: spec.source.names(), world };
     check_outages(spec)?;
-    let numbered = numbered(&spec.inject).map_err(Failure::bad_input)?;
-    let mut timed = numbered.iter().find(|fault| fault.time().is_some()).map(ToString::to_string);
-    if delays_step_kill(spec)? {
+    let (faults, ongoing) = faults.split_at(faults.partition_point(|fault| !fault.is_ongoing()));
+    let mut timed = faults.iter().find(|fault| fault.time().is_some()).map(ToString::to_string);
+    if delays_step_kill(spec) {
         timed.get_or_insert(format!("--detection-delay {}", spec.options.detection_delay));
     }
     if let Some(text) = &spec.options.arrivals {
         arrivals::of_run(spec, world)?;
         timed.get_or_insert(format!("--arrivals {text}"));
     }
-    for injection in ongoing(&spec.inject).map_err(Failure::bad_input)? {
-        let text = injection.to_string();
-        if let Some(name) = injection.robot() {
+    for fault in ongoing {
+        let text = fault.to_string();
+        if let Some(name) = fault.robot() {
             place.robot(&text, name).map_err(Failure::bad_input)?;
         }
-        if matches!(injection, Injection::Slowdown(_)) && !spec.executors.is_empty() {
+        if matches!(fault, Fault::Slowdown(_)) && !spec.executors.is_empty() {
             return Err(Failure::bad_input(format!(
                 "`{text}` only applies to simulated teams: remove --executor, or slow down the executor itself"
             )));
         }
         timed.get_or_insert(text);
     }
-    for fault in &faults {
+    for fault in faults {
         place.check(&fault.to_string(), fault, faults.len()).map_err(Failure::bad_input)?;
-        let stops_time = match fault {
-            Fault::Process(_, Blow::Pause(_), _) | Fault::Link(_, Weather::Cut, ..) => true,
-            Fault::Process(Whom::Simulator, ..) => !spec.options.steps_continue,
-            _ => false,
-        };
+        let stops_time =
+            matches!(fault, Fault::Process(_, Blow::Pause(_), _) | Fault::Link(_, Weather::Cut, ..));
         if let Some(timed) = timed.as_ref().filter(|_| stops_time) {
             let remedy = if spec.options.arrivals.is_some() {
                 "remove one of them, or give the outage in logical time, as in `at time 5 for 20`"
@@ -88,32 +90,30 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
             World::Team(task) => (task.domain.clone(), &task.objects),
         };
         disturbance::compile(spec, world, &mut domain)?;
+        let texts = Vec::from_iter(spec.inject.iter().map(ToString::to_string));
         Interpreter::new(&domain, objects)
-            .map_err(|e| Failure::bad_input(format!("`{}`: {e}", spec.inject.join("`, `"))))?;
+            .map_err(|e| Failure::bad_input(format!("`{}`: {e}", texts.join("`, `"))))?;
     }
     Ok(())
 }
 
-/// Outages and the detection delay need a simulated team whose steps continue.
+/// Outages and the detection delay need a simulated team.
 fn check_outages(spec: &RunSpec) -> Result<(), Failure> {
-    let (outages, delay) = (outages(&spec.inject).map_err(Failure::bad_input)?, spec.options.detection_delay);
+    let delay = spec.options.detection_delay;
     if !(0.0..=LONGEST_OUTAGE).contains(&delay) {
         return Err(Failure::bad_input(format!(
             "the detection delay must be from 0 to {LONGEST_OUTAGE}, not {delay}"
         )));
     }
-    let first = outages.first().map(|(_, outage)| outage.to_string());
+    let first = spec.inject.iter().find(|fault| matches!(fault, Fault::Outage(_))).map(ToString::to_string);
     let Some(text) = first.or((delay > 0.0).then(|| format!("--detection-delay {delay}"))) else {
         return Ok(());
     };
-    let mut victims = Vec::from_iter(restarts(spec)?.into_iter().map(|(_, node)| node));
+    let mut victims = Vec::from_iter(restarts(spec).into_iter().map(|(_, node)| node));
     victims.sort_unstable();
     let why = if !spec.executors.is_empty() {
         "only applies to simulated teams, because executors follow the wall clock: remove --executor, or use a fault in \
          seconds, such as `pause r1 before 3 for 2s`"
-            .into()
-    } else if !spec.options.steps_continue {
-        "cannot be used in a frozen suite, whose team waits after each fault: use a campaign or a study"
             .into()
     } else if spec.back_ms.is_some() {
         "cannot be combined with --back, which follows the wall clock: remove --back, and write `kill r1 at time 5 back 20`"
@@ -143,7 +143,7 @@ impl Place<'_> {
                 self.robot(text, robot)?;
                 return self.mishap(text, mishap);
             }
-            Fault::Model(_) => (None, None),
+            _ => (None, None),
         };
         match whom {
             Some(Whom::Robot(name)) => self.robot(text, name)?,

@@ -18,14 +18,14 @@ use crate::run::spec::RunSpec;
 use crate::run::world::World;
 
 /// The name of the action generated for the fault of that number.
-pub fn action_name(id: u32) -> String {
+pub(crate) fn action_name(id: u32) -> String {
     format!("injected-fault-{id}")
 }
 
 /// What the simulator does for each world fault of the run, by the fault's number. Adds the actions needed to `domain`.
 pub fn compile(spec: &RunSpec, world: &World, domain: &mut Domain) -> Result<Vec<(u32, Happening)>, Failure> {
     let mut happenings = Vec::new();
-    for (id, fault) in (1u32..).zip(spec.injected()?) {
+    for (id, fault) in (1u32..).zip(spec.faults()?) {
         let Fault::World(robot, _, mishap) = &fault else { continue };
         let wrong = |why: String| Failure::bad_input(format!("`{fault}`: {why}"));
         let drawn =
@@ -43,11 +43,14 @@ pub fn compile(spec: &RunSpec, world: &World, domain: &mut Domain) -> Result<Vec
             });
             act(&name, &[robot])
         };
-        let happening = match (drawn.as_ref().unwrap_or(mishap), world) {
+        let mishap = drawn.as_ref().unwrap_or(mishap);
+        if let (Some(act), World::Household(_)) = (household_act(mishap), world) {
+            happenings.push((id, Happening::Act(act)));
+            continue;
+        }
+        let happening = match (mishap, world) {
             (Mishap::Fail, _) => Happening::Fail,
             (Mishap::Set(facts), _) => generated(set(facts).map_err(wrong)?),
-            (Mishap::Move(thing, to), World::Household(_)) => act("ObjectMoved", &[thing, to]),
-            (Mishap::Close(door), World::Household(_)) => act("DoorClosed", &[door]),
             (Mishap::Unable(skill), World::Household(_)) => act("SkillLost", &[robot, skill]),
             (Mishap::Move(thing, to), World::Team(task)) => {
                 generated(relocation::moved(task, thing, to).map_err(wrong)?)
@@ -57,7 +60,7 @@ pub fn compile(spec: &RunSpec, world: &World, domain: &mut Domain) -> Result<Vec
                     Atom { predicate: capability::predicate(skill), args: vec![Term::Variable("r".into())] };
                 generated((Condition::Atom(able.clone()), Effect::Delete(able)))
             }
-            (Mishap::Close(_) | Mishap::Any, _) => {
+            (Mishap::Move(..) | Mishap::Close(_) | Mishap::Any, _) => {
                 return Err(wrong(
                     "in this world, specify which facts change, as in `set (not (door-open d1))`".into(),
                 ));
@@ -66,6 +69,15 @@ pub fn compile(spec: &RunSpec, world: &World, domain: &mut Domain) -> Result<Vec
         happenings.push((id, happening));
     }
     Ok(happenings)
+}
+
+/// The household's own action for moving a thing or closing a door.
+fn household_act(mishap: &Mishap) -> Option<GroundAct> {
+    match mishap {
+        Mishap::Move(thing, to) => Some(GroundAct::new("ObjectMoved", [thing.as_str(), to])),
+        Mishap::Close(door) => Some(GroundAct::new("DoorClosed", [door.as_str()])),
+        _ => None,
+    }
 }
 
 /// Precondition and effect of `set`. A change that changes nothing does not count as a fault.
@@ -102,17 +114,12 @@ fn draw_in_household(setup: &WorldSetup, seed: u64, among: &[String]) -> Option<
     let interpreter = Interpreter::new(&setup.domain, &setup.objects).ok()?;
     let start = interpreter.initial(&setup.init).ok()?;
     let draw = |more: u64| {
-        let line = events::random(setup, 1, seed.rotate_left(8).wrapping_add(more));
-        let event = events::resolve(&line, setup).ok()?.pop()?;
-        let Happening::Act(act) = event.what else { return None };
-        let thing = act.args.first()?.to_string();
-        let is_meant = among.is_empty() || among.contains(&thing);
+        let line = events::random(setup, 1, seed.rotate_left(8).wrapping_add(more)).pop()?;
+        let Fault::World(_, _, mishap) = line.fault(setup).ok()? else { return None };
+        let act = household_act(&mishap)?;
+        let is_meant = among.is_empty() || among.contains(&act.args.first()?.to_string());
         let action = interpreter.instantiate(&act).ok().filter(|_| is_meant)?;
-        interpreter.check(&start, &action).ok()?;
-        Some(match act.args.get(1) {
-            Some(to) => Mishap::Move(thing, to.to_string()),
-            None => Mishap::Close(thing),
-        })
+        interpreter.check(&start, &action).ok().map(|_| mishap)
     };
     (0..DRAWS).find_map(draw)
 }

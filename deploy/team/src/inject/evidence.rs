@@ -4,17 +4,15 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_bus::faulty::Board;
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::{Happened, Injected};
+use lamma_protocol::record::{Entry, Happened, Injected};
 use serde::{Deserialize, Serialize};
 
-use super::clock::{is_at_step, sequences_step_faults};
+use super::clock::Clock;
 use super::disturbance::action_name;
 use super::run_log::RunLog;
-use super::story::Story;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Mishap, Moment, Point, Trigger};
-use crate::fault::internal::{FailureRate, Injection, Onset, Outage, Slowdown, numbered, ongoing};
+use crate::fault::{FailureRate, Onset, Outage, Slowdown};
 use crate::record::Chronicle;
 use crate::run::spec::RunSpec;
 
@@ -44,60 +42,51 @@ pub struct Evidence {
 /// What is known of the faults of a run that is over. Those that never came get their line in the record now; the others
 /// have it from when they landed.
 pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<Vec<Evidence>, Failure> {
-    let faults = spec.injected()?;
+    let faults = spec.injected();
     if spec.inject.is_empty() {
         return Ok(Vec::new());
     }
     // A run may have no record.
     let story = RunLog::read(folder, &spec.source.names()).unwrap_or_default();
-    let all = gather_typed(spec, &faults, folder, &story);
-    for (index, one) in all.iter().enumerate() {
-        let is_unsignalled = matches!(faults.get(index), Some(Fault::Process(..))) && one.pid.is_none();
-        if !one.landed || is_unsignalled || matches!(faults.get(index), Some(Fault::World(..)) | None) {
+    let all = gather(spec, &faults, folder, &story);
+    for (fault, one) in faults.iter().zip(&all) {
+        let is_unsignalled = matches!(fault, Fault::Process(..)) && one.pid.is_none();
+        if !one.landed || is_unsignalled || fault.is_ongoing() || matches!(fault, Fault::World(..)) {
             let (fault, target) = (one.fault.clone(), one.who.clone());
             let (landed, evidence) = (one.landed, one.proof.clone());
-            chronicle.write_typed(&Entry::Injected(Injected { fault, target, landed, evidence }));
+            chronicle.write(&Entry::Injected(Injected { fault, target, landed, evidence }));
         }
     }
     Ok(all)
 }
 
-/// What is known of the faults of the run in `folder`, in their order, and then of its slowdowns, rates and outages.
-pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) -> Vec<Evidence> {
-    gather_typed(spec, faults, folder, &story.typed())
-}
-
-/// [`gather`] from typed events.
-#[doc(hidden)]
-pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &RunLog) -> Vec<Evidence> {
+/// What is known of the first faults of the run in `folder`, which are given in the order of their numbers.
+pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &RunLog) -> Vec<Evidence> {
     let board = Board::of(folder).ok();
     let name = |node: &str| name_of(spec, node);
     let mut used = BTreeSet::new();
-    // The lines were checked before the run began.
-    let (exact, sequences_steps) =
-        (numbered(&spec.inject).unwrap_or_default(), sequences_step_faults(spec).unwrap_or(false));
+    // The faults were checked before the run began.
+    let clock = Clock::of(spec, folder).ok();
     let one = |(id, fault): (u32, &Fault)| {
-        let exact = exact.get(id as usize - 1).filter(|it| it.fault() == Some(fault));
-        let exact = exact.cloned().unwrap_or_else(|| Injection::Fault(fault.clone()));
-        let not = |proof: String| Evidence { fault: exact.to_string(), proof, ..Evidence::default() };
+        match fault {
+            Fault::Slowdown(slowdown) => return slowed(spec, story, slowdown),
+            Fault::Failures(failures) => return failed(spec, story, &used, failures),
+            Fault::Outage(outage) => return silenced(story, id, outage),
+            _ => {}
+        }
+        let not = |proof: String| Evidence { fault: fault.to_string(), proof, ..Evidence::default() };
         let Some(board) = &board else { return not("the run folder cannot be read".into()) };
         if let Fault::World(robot, trigger, mishap) = fault {
-            return happened(story, &mut used, id, robot, (*trigger, exact.time()), mishap).map_or_else(
-                not,
-                |(t, proof)| Evidence {
-                    landed: true,
-                    who: Some(robot.clone()),
-                    at_ms: Some(t as f64 / 1e3),
-                    ..not(proof)
-                },
-            );
+            return happened(story, &mut used, id, robot, *trigger, mishap).map_or_else(not, |(t, proof)| {
+                Evidence { landed: true, who: Some(robot.clone()), at_ms: Some(t as f64 / 1e3), ..not(proof) }
+            });
         }
         if matches!(fault, Fault::Link(_, weather, ..) if weather.is_calm()) {
             return Evidence { landed: true, ..not("the links are not affected".into()) };
         }
         // The process lives until its death is detected, which may be never.
         if let Some((t, who, ..)) = outages_of(story, id).next() {
-            let (proof, pid) = (format!("{who} {}", kill_text(&exact)), board.landing(id).map(|it| it.pid));
+            let (proof, pid) = (format!("{who} {}", kill_text(fault)), board.landing(id).map(|it| it.pid));
             return Evidence {
                 landed: true,
                 who: Some(who.into()),
@@ -113,14 +102,17 @@ pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Run
                 story.ending(&who).map(|how| how.trim_start_matches("was killed by ").to_owned())
             }
             Fault::Process(_, Blow::Pause(_), _) => board.confirmation(id),
-            Fault::Link(..) | Fault::World(..) | Fault::Model(_) => None,
+            _ => None,
         };
-        let what =
-            if sequences_steps && is_at_step(spec, fault) { kill_text(&exact) } else { landing.what.clone() };
+        let what = if clock.as_ref().is_some_and(|it| it.strikes_at_step(fault)) {
+            kill_text(fault)
+        } else {
+            landing.what.clone()
+        };
         let proof = match (fault, seen) {
             (Fault::Link(..), _) => "messages were affected".into(),
             (Fault::Model(_), _) => landing.what.clone(),
-            _ if fault.time().is_some() => format!("{who} {}", kill_text(&exact)),
+            _ if fault.time().is_some() => format!("{who} {}", kill_text(fault)),
             (_, Some(seen)) => format!("{who} {what} ({seen})"),
             (_, None) => format!("{who} {what}"),
         };
@@ -133,24 +125,15 @@ pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Run
             ..not(proof)
         }
     };
-    let mut all = Vec::from_iter((1..).zip(faults).map(one));
-    for (id, injection) in (faults.len() as u32 + 1..).zip(ongoing(&spec.inject).unwrap_or_default()) {
-        match injection {
-            Injection::Slowdown(slowdown) => all.push(slowed(spec, story, &slowdown)),
-            Injection::Failures(failures) => all.push(failed(spec, story, &used, &failures)),
-            Injection::Outage(outage) => all.push(silenced(story, id, &outage)),
-            Injection::Fault(_) | Injection::Fractional(..) => {}
-        }
-    }
-    all
+    (1..).zip(faults).map(one).collect()
 }
 
 /// What a kill on the logical clock has done to its victim.
-pub(super) fn kill_text(kill: &Injection) -> String {
-    let done = match (kill.time(), kill.fault()) {
+pub(super) fn kill_text(kill: &Fault) -> String {
+    let done = match (kill.time(), kill) {
         (Some(time), _) => return format!("was killed at logical time {time}"),
-        (_, Some(Fault::Process(_, _, Point::Step(Moment::After, step)))) => *step,
-        (_, Some(Fault::Process(_, _, Point::Step(_, step)))) => step.saturating_sub(1),
+        (_, Fault::Process(_, _, Point::Step(Moment::After, step))) => *step,
+        (_, Fault::Process(_, _, Point::Step(_, step))) => step.saturating_sub(1),
         _ => return "was killed as soon as it held the object".into(),
     };
     if done == 0 {
@@ -244,7 +227,7 @@ fn happened(
     used: &mut BTreeSet<usize>,
     id: u32,
     robot: &str,
-    (trigger, time): (Trigger, Option<f64>),
+    trigger: Trigger,
     mishap: &Mishap,
 ) -> Result<(u64, String), String> {
     let is_it = |what: &str| {
@@ -268,10 +251,9 @@ fn happened(
         }
         _ => None,
     });
-    let time = time.unwrap_or_default();
     let step = match trigger {
         Trigger::Step(step) => format!("step {step}"),
-        Trigger::Time(_) => format!("a step at or after time {time}"),
+        Trigger::Time(time) => format!("a step at or after time {time}"),
     };
     match (found, trigger) {
         (None, _) => Err(format!("{robot} never reached {step}")),
@@ -280,7 +262,7 @@ fn happened(
             Ok((t, format!("the simulator rejected {step} of {robot}")))
         }
         (Some((t, what, None)), Trigger::Step(_)) => Ok((t, format!("{what} before {step} of {robot}"))),
-        (Some((t, what, None)), Trigger::Time(_)) => Ok((t, format!("{what} at logical time {time}"))),
+        (Some((t, what, None)), Trigger::Time(time)) => Ok((t, format!("{what} at logical time {time}"))),
     }
 }
 

@@ -1,13 +1,12 @@
 //! Restores the steps and epochs that a killed simulator did not write to the event log. Its journal has them, since it
 //! is written before anything is published. A restarted simulator completes the log itself, so this is needed only where
-//! none was started, and for runs of earlier releases.
+//! none was started.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_protocol::internal::{Entry, Line, Request};
-use lamma_protocol::message::Grant;
-use lamma_protocol::record::{self, Applied};
+use lamma_protocol::message::{Grant, Request};
+use lamma_protocol::record::{Applied, Entry, Line};
 use serde::Deserialize;
 
 /// The bytes before the record in a line of the journal: a checksum and a space.
@@ -30,14 +29,7 @@ struct Head {
 pub type Unrecorded = BTreeSet<(String, u64, u32)>;
 
 /// Puts what is missing into `lines`, where it belongs. `began_us` is when the record began, in microseconds since 1970.
-pub fn fill(lines: &mut Vec<record::Line>, folder: &Path, team: &[&str], began_us: u64) -> Unrecorded {
-    let mut typed = lines.drain(..).map(Line::from).collect();
-    let missing = fill_typed(&mut typed, folder, team, began_us);
-    lines.extend(typed.into_iter().map(record::Line::from));
-    missing
-}
-
-pub(super) fn fill_typed(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) -> Unrecorded {
+pub(super) fn fill(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) -> Unrecorded {
     let text = std::fs::read_to_string(folder.join("journal").join("simulator.jsonl")).unwrap_or_default();
     let mut records = text.lines().filter_map(|line| line.get(CHECKSUM..));
     let head: Option<Head> = records.next().and_then(|head| serde_json::from_str(head).ok());

@@ -11,14 +11,9 @@ pub mod model;
 mod relocation;
 pub(crate) mod run_log;
 pub mod schedule;
-pub mod sequencer;
+pub(crate) mod sequencer;
 pub mod stage;
-pub mod story;
-pub mod wake;
+pub(crate) mod wake;
 
-/// For lamma's other crates. This is no interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::arrivals::Arrivals;
-    pub use super::run_log::RunLog;
-}
+pub use arrivals::Arrivals;
+pub use run_log::{RunLog, Times};

@@ -7,7 +7,7 @@ use std::time::Instant;
 use lamma_bus::faulty::{Board, Landing};
 use lamma_bus::process::monotonic_us;
 use lamma_lm::chat::{Reply, Transport, TransportError};
-use lamma_lm::{ChatModel, Fallback, LanguageModel, Offline};
+use lamma_lm::{ChatModel, Fallback, LanguageModel, Offline, Profile, Prompts};
 use serde_json::{Value, json};
 
 use super::stage::nonsense;
@@ -54,14 +54,20 @@ impl Transport for Broken {
 }
 
 /// The language model of a run that has such a fault, with the embedded default behind it.
-pub fn broken_model(spec: &RunSpec, folder: &Path) -> Result<Option<Box<dyn LanguageModel>>, Failure> {
-    let Some((fault, harm)) = nonsense(&spec.injected()?) else { return Ok(None) };
+pub(crate) fn broken_model(spec: &RunSpec, folder: &Path) -> Result<Option<Box<dyn LanguageModel>>, Failure> {
+    let Some((fault, harm)) = nonsense(&spec.injected()) else { return Ok(None) };
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
     let mut offline = Offline::new().map_err(Failure::fault)?;
     if let Some(path) = &spec.lm.lexicon {
         let text = std::fs::read_to_string(path).map_err(|e| Failure::unreadable(path, &e))?;
         offline.extend(&path.display().to_string(), &text).map_err(Failure::bad_input)?;
     }
-    let model = ChatModel::new(Broken { harm, fault, board }, "a broken model".into(), REPAIRS, spec.seed);
+    let model = ChatModel::new(
+        Broken { harm, fault, board },
+        "a broken model".into(),
+        REPAIRS,
+        spec.seed,
+        Prompts::built_in(Profile::Small),
+    );
     Ok(Some(if spec.lm.alone { Box::new(model) } else { Box::new(Fallback::new(model, offline)) }))
 }

@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 
 use lamma_domains::seed::Seed;
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Effect, GroundAtom, Term, TypedName};
-use lamma_pddl::internal::{all, not};
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_pddl::{Name, all, not};
 use lamma_planner::Interpreter;
 use lamma_roles::{Holder, Placed, Role, Roles};
 

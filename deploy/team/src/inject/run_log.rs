@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lamma_protocol::internal::{Entry, Line};
-use lamma_protocol::record::Applied;
+use lamma_protocol::record::{Applied, Entry, Line};
 use serde::{Deserialize, Serialize};
 
 use super::gaps::{self, Unrecorded};
@@ -47,19 +46,19 @@ impl RunLog {
         let clock = clock.unwrap_or_default();
         let killed = |line: &Line| matches!(&line.entry, Entry::Died { name, .. } if name == "simulator");
         let unrecorded = match lines.iter().any(killed) {
-            true => gaps::fill_typed(&mut lines, folder, team, clock.unix_us),
+            true => gaps::fill(&mut lines, folder, team, clock.unix_us),
             false => Unrecorded::new(),
         };
         Ok(RunLog { lines, zero_us: clock.monotonic_us, unrecorded })
     }
 
     /// The time in the record at that time of the host's monotonic clock.
-    pub fn time_of(&self, monotonic_us: u64) -> u64 {
+    pub(crate) fn time_of(&self, monotonic_us: u64) -> u64 {
         monotonic_us.saturating_sub(self.zero_us)
     }
 
     /// How the process of that name ended, if too early.
-    pub fn ending(&self, of: &str) -> Option<&str> {
+    pub(crate) fn ending(&self, of: &str) -> Option<&str> {
         self.lines.iter().find_map(|line| match &line.entry {
             Entry::Died { name, how } if name == of => Some(how.as_str()),
             _ => None,

@@ -8,31 +8,22 @@ use std::path::{Path, PathBuf};
 use std::task::Waker;
 use std::time::Duration;
 
-use lamma_bus::internal::{Arrival, receive_released};
 use lamma_bus::{Bus, PublishError, Received, Stats, WaitError};
-use lamma_protocol::internal::{Directive, Interest, Order, Payload, ScheduledStep, ScheduledSteps, decode};
-use lamma_protocol::message::Gate;
-use lamma_protocol::{Awaits, Epoch, Node, Topic};
-
-/// The gates (precedence constraints) of each step, by the robot's index in the team.
-pub type Schedule = BTreeMap<u16, Vec<Vec<Gate>>>;
+use lamma_protocol::codec::decode;
+use lamma_protocol::message::{Directive, Order};
+use lamma_protocol::{Awaits, Epoch, Interest, Message, Node, ScheduledStep, ScheduledSteps, Topic};
 
 fn file(folder: &Path, epoch: Epoch) -> PathBuf {
     folder.join("faults").join(format!("schedule-{}.json", epoch.0))
 }
 
 /// The schedule of an epoch, once it is written in full.
-pub fn read(folder: &Path, epoch: Epoch) -> Option<Schedule> {
-    let gates = |steps: Vec<ScheduledStep>| steps.into_iter().map(|step| step.gates).collect();
-    Some(read_steps(folder, epoch)?.into_iter().map(|(agent, steps)| (agent, gates(steps))).collect())
-}
-
-pub(super) fn read_steps(folder: &Path, epoch: Epoch) -> Option<ScheduledSteps> {
+pub(super) fn read(folder: &Path, epoch: Epoch) -> Option<ScheduledSteps> {
     serde_json::from_slice(&std::fs::read(file(folder, epoch)).ok()?).ok()
 }
 
 /// Wraps the coordinator's endpoint of the bus, and writes each epoch's schedule that it publishes to a file.
-pub struct ScheduleTap<B> {
+pub(crate) struct ScheduleTap<B> {
     inner: B,
     folder: Option<PathBuf>,
     written: Option<Epoch>,
@@ -66,8 +57,8 @@ impl<B: Bus> Bus for ScheduleTap<B> {
 
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         if let (Topic::Directive(agent), Some(_)) = (topic, &self.folder)
-            && let Ok(packet) = decode(topic, bytes)
-            && let Payload::Directive(_, Directive { epoch, order }) = packet.payload
+            && let Ok(envelope) = decode(topic, bytes)
+            && let Message::Directive(_, Directive { epoch, order }) = envelope.message
             && Some(epoch) > self.written
         {
             match order {
@@ -88,12 +79,8 @@ impl<B: Bus> Bus for ScheduleTap<B> {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
-        receive_released(self, sink)
-    }
-
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         self.flush();
-        self.inner.receive_typed(sink)
+        self.inner.receive(sink)
     }
 
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {

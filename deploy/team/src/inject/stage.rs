@@ -6,18 +6,18 @@ use std::time::Duration;
 
 use lamma_bus::Bus;
 use lamma_bus::faulty::{Board, Grip, Harm, Landing, Life, Plan, StagedBus, Trap, When};
-use lamma_protocol::internal::{Entry, OutageCause};
+use lamma_protocol::OutageCause;
+use lamma_protocol::record::Entry;
 
 use lamma_protocol::Node;
 use lamma_protocol::record::Injected;
 
-use super::clock::{has_timed_events, is_at_step, orders_discoveries, sequences_step_faults};
+use super::clock::{Clock, Sequencing};
 use super::evidence::{kill_text, name_of};
 use super::schedule::ScheduleTap;
 use super::sequencer::{kill_mark, own_kill_mark};
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
-use crate::fault::internal::{numbered, outages};
 use crate::run::spec::RunSpec;
 
 /// Actions after which a robot holds the thing they are done to, and those after which it does not.
@@ -30,22 +30,21 @@ const LOOK_PER_VICTIM: Duration = Duration::from_millis(2);
 const LONGEST_LOOK: Duration = Duration::from_millis(250);
 
 /// Puts the faults of a run in front of the endpoint of one of its nodes; gives it back as it is if there are none.
-pub fn staged<B: Bus>(
+pub(crate) fn staged<B: Bus>(
     bus: B,
     spec: &RunSpec,
     folder: &Path,
     life: Life,
 ) -> Result<Result<ScheduleTap<StagedBus<B>>, B>, Failure> {
-    let always = spec.faults()?;
-    let faults = spec.injected()?;
-    let sequenced = bus.node() == Node::Coordinator
-        && (orders_discoveries(spec, folder)? || has_timed_events(spec, folder)?);
-    if spec.inject.is_empty() && always.is_none() && !sequenced {
+    let clock = Clock::of(spec, folder)?;
+    let faults = &clock.faults;
+    let sequenced = bus.node() == Node::Coordinator && clock.sequencing()? != Sequencing::None;
+    if faults.is_empty() && !sequenced {
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
-    let (mut traps, sequences_steps) = (traps(spec, &faults, bus.node()), sequences_step_faults(spec)?);
-    let is_sequenced = |fault: &Fault| fault.time().is_some() || sequences_steps && is_at_step(spec, fault);
+    let mut traps = traps(spec, faults, bus.node());
+    let is_sequenced = |fault: &Fault| fault.time().is_some() || clock.strikes_at_step(fault);
     let marked =
         |id| Trap { id, harm: Harm::Kill, when: When::Phase(own_kill_mark(id, bus.node())), holding: None };
     for trap in &mut traps {
@@ -56,10 +55,10 @@ pub fn staged<B: Bus>(
     }
     // A thread cannot be restarted, and its outage is the same without that.
     let restarts =
-        restarts(spec)?.into_iter().filter(|(_, node)| *node == bus.node() && life == Life::Process);
+        restarts(spec).into_iter().filter(|(_, node)| *node == bus.node() && life == Life::Process);
     traps.extend(restarts.map(|(id, _)| marked(id)));
     // The coordinator's endpoint also tells the others of phases and schedules.
-    let has_bad_links = always.is_some() || faults.iter().any(|fault| matches!(fault, Fault::Link(..)));
+    let has_bad_links = faults.iter().any(|fault| matches!(fault, Fault::Link(..)));
     if traps.is_empty() && !has_bad_links && bus.node() != Node::Coordinator {
         return Ok(Err(bus));
     }
@@ -73,30 +72,27 @@ pub fn staged<B: Bus>(
         Duration::ZERO
     };
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
-    let numbered = numbered(&spec.inject).map_err(Failure::bad_input)?;
-    let texts = numbered
-        .iter()
-        .map(|it| (it.to_string(), it.fault().is_some_and(is_sequenced).then(|| kill_text(it))));
-    let texts = Vec::from_iter(texts);
+    let text_of =
+        |it: &Fault| (!it.is_ongoing()).then(|| (it.to_string(), is_sequenced(it).then(|| kill_text(it))));
+    let texts = Vec::from_iter(faults.iter().map(text_of));
     let tell = move |landing: &Landing| {
         // The simulator records outages.
-        let Some((fault, what)) = texts.get(landing.fault as usize - 1).cloned() else { return };
+        let Some((fault, what)) = texts.get(landing.fault as usize - 1).cloned().flatten() else { return };
         let (target, evidence) = (Some(who.clone()), what.unwrap_or_else(|| landing.what.clone()));
         if let Some(pen) = &pen {
-            pen.write_typed(&who, &Entry::Injected(Injected { fault, target, landed: true, evidence }));
+            pen.write(&who, &Entry::Injected(Injected { fault, target, landed: true, evidence }));
         }
     };
-    let always = always.unwrap_or_default();
-    let staged = StagedBus::new(bus, always, spec.seed, traps, board, life).telling(Box::new(tell));
+    let staged = StagedBus::new(bus, spec.seed, traps, board, life).telling(Box::new(tell));
     Ok(Ok(ScheduleTap::new(staged.looking_every(look_every), sequenced.then_some(folder))))
 }
 
 /// Who is started again after a kill, and how long after it. Who holds a thing is not known yet: any robot may be hit.
-pub fn comebacks(spec: &RunSpec) -> Result<Vec<(Node, Duration)>, Failure> {
+pub fn comebacks(spec: &RunSpec) -> Vec<(Node, Duration)> {
     let robots: Vec<(Node, String)> =
         spec.agents().map(|(agent, name)| (Node::Robot(agent), name.to_string())).collect();
     let mut back = Vec::new();
-    for fault in spec.injected()? {
+    for fault in spec.injected() {
         let Fault::Process(whom, Blow::Kill(Some(after)), _) = fault else { continue };
         let is_hit = |(_, name): &&(Node, String)| match &whom {
             Whom::Robot(robot) => robot == name,
@@ -107,14 +103,16 @@ pub fn comebacks(spec: &RunSpec) -> Result<Vec<(Node, Duration)>, Failure> {
         back.extend((whom == Whom::Coordinator).then_some((Node::Coordinator, after)));
         back.extend((whom == Whom::Simulator).then_some((Node::Simulator, after)));
     }
-    Ok(back)
+    back
 }
 
 /// The processes that are killed at the start of an outage and restarted at once, each with the number of that fault.
-pub(crate) fn restarts(spec: &RunSpec) -> Result<Vec<(u32, Node)>, Failure> {
+pub(crate) fn restarts(spec: &RunSpec) -> Vec<(u32, Node)> {
     let mut all = Vec::new();
-    for (id, outage) in outages(&spec.inject).map_err(Failure::bad_input)? {
-        if outage.cause == OutageCause::Kill {
+    for (id, fault) in (1..).zip(spec.injected()) {
+        if let Fault::Outage(outage) = fault
+            && outage.cause == OutageCause::Kill
+        {
             let names = outage.robots(&spec.source.robot_names(), spec.seed);
             let robots =
                 spec.agents().filter(|(_, name)| names.contains(name) || outage.robot() == Some(name));
@@ -124,7 +122,7 @@ pub(crate) fn restarts(spec: &RunSpec) -> Result<Vec<(u32, Node)>, Failure> {
             all.extend(nodes.map(|node| (id, node)));
         }
     }
-    Ok(all)
+    all
 }
 
 /// What the endpoint of `node` does to itself, and when.
@@ -144,7 +142,7 @@ fn traps(spec: &RunSpec, faults: &[Fault], node: Node) -> Vec<Trap> {
             Fault::Process(whom, Blow::Kill(_), point) => (Some(whom), Harm::Kill, point),
             Fault::Process(whom, Blow::Pause(length), point) => (Some(whom), Harm::Pause(*length), point),
             Fault::Link(whom, weather, point, length) => (whom.as_ref(), weather.harm(*length), point),
-            Fault::World(..) | Fault::Model(_) => return None,
+            _ => return None,
         };
         let holding = match whom {
             Some(Whom::Holder(thing)) => Some(grip(thing)),
@@ -189,7 +187,7 @@ impl Point {
 }
 
 /// What befalls the language model, and which fault of the run that is.
-pub fn nonsense(faults: &[Fault]) -> Option<(u32, Nonsense)> {
+pub(crate) fn nonsense(faults: &[Fault]) -> Option<(u32, Nonsense)> {
     (1..)
         .zip(faults)
         .find_map(|(id, fault)| if let Fault::Model(harm) = fault { Some((id, *harm)) } else { None })

@@ -37,7 +37,7 @@ impl Waking {
             Fault::Process(_, Blow::Pause(length), _) => Some(Pause { fault, length, landing: None }),
             _ => None,
         };
-        let mut pauses: Vec<Pause> = (1..).zip(spec.injected()?).filter_map(pause).collect();
+        let mut pauses: Vec<Pause> = (1..).zip(spec.injected()).filter_map(pause).collect();
         if pauses.is_empty() {
             return Ok(None);
         }

@@ -9,7 +9,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use std::{fmt, thread};
 
-use lamma_coordinator::internal::{AllocatorRequest, Assignment, OwnAllocator, OwnMethods, TravelTimes};
+use lamma_planning::plan::own_methods::{
+    AllocatorRequest, Assignment, OwnAllocator, OwnMethods, TravelTimes,
+};
 use thiserror::Error;
 
 use super::assignment::{self, Nonsense};
@@ -188,7 +190,7 @@ fn read_lines(stdout: ChildStdout, lines: &SyncSender<Result<String, NoAssignmen
 
 #[cfg(test)]
 mod tests {
-    use lamma_coordinator::internal::{OfferedRobot, OpenJob};
+    use lamma_planning::plan::own_methods::{OfferedRobot, OpenJob};
 
     use super::*;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use lamma_coordinator::internal::{AllocatorRequest, Assignment, OpenJob, TravelTimes, Withheld};
+use lamma_planning::plan::own_methods::{AllocatorRequest, Assignment, OpenJob, TravelTimes, Withheld};
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
@@ -166,7 +166,7 @@ fn described(job: &OpenJob) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lamma_coordinator::internal::OfferedRobot;
+    use lamma_planning::plan::own_methods::OfferedRobot;
 
     use super::*;
 

@@ -6,9 +6,8 @@ mod planner;
 mod planners;
 mod process;
 
-use lamma_coordinator::Method;
-use lamma_coordinator::internal::OwnMethods;
-use lamma_coordinator::method::Steps;
+use lamma_planning::mission::method::{Method, Steps};
+use lamma_planning::plan::own_methods::OwnMethods;
 
 use crate::error::Failure;
 pub(crate) use allocator::allocator;

@@ -9,12 +9,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
-use lamma_coordinator::internal::OwnMethods;
-use lamma_planner::internal::WrittenPlan;
-use lamma_protocol::internal::Answer;
-use lamma_protocol::message::PlanResult;
-use lamma_robot::internal::{actor_of, bid_with};
-use lamma_robot::{RobotDone, RobotJob};
+use lamma_pddl::Name;
+use lamma_planner::WrittenPlan;
+use lamma_planning::plan::own_methods::OwnMethods;
+use lamma_protocol::message::{Answer, PlanResult};
+use lamma_robot::{RobotDone, RobotJob, Terms, bid_with};
 use thiserror::Error;
 
 use super::planners::{Planner, Planners};
@@ -68,12 +67,14 @@ pub(crate) fn with_own_planners(
     };
     let first = first.to_owned();
     Ok(Box::new(move |job: RobotJob, cancel: &AtomicBool| {
-        let robot = actor_of(&job.package.problem).unwrap_or(&first);
+        // A call for the whole team has no terms of one robot, and is no task for its planner.
+        let Ok(terms) = Terms::of(&job.package.call) else { return built_in(job, cancel) };
+        let robot = terms.actor.as_ref().map_or(first.as_str(), Name::as_str);
         let Some(planner) = planners.of(robot) else { return built_in(job, cancel) };
         let start = Instant::now();
-        let result = bidder.bid(planner, robot, &job, cancel);
+        let answer = bidder.bid(planner, robot, &terms, &job, cancel);
         let elapsed_us = u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX);
-        RobotDone { id: job.package.id, result, elapsed_us }
+        RobotDone { id: job.package.id, answer, elapsed_us }
     }))
 }
 
@@ -86,9 +87,16 @@ struct OwnBidder {
 }
 
 impl OwnBidder {
-    fn bid(&mut self, planner: &Planner, robot: &str, job: &RobotJob, cancel: &AtomicBool) -> PlanResult {
+    fn bid(
+        &mut self,
+        planner: &Planner,
+        robot: &str,
+        terms: &Terms,
+        job: &RobotJob,
+        cancel: &AtomicBool,
+    ) -> Answer {
         if let Some((_, why)) = self.failed.as_ref().filter(|(when, _)| when.elapsed() < SAME_ROUND) {
-            return PlanResult::Malformed(why.clone());
+            return Answer::new(PlanResult::Malformed(why.clone()));
         }
         let deadline = Deadline::new(self.limit, cancel);
         let mut written = None;
@@ -97,7 +105,7 @@ impl OwnBidder {
             Ok(written.clone())
         };
         let name = format!("{robot}'s planner `{}`", planner.line);
-        let mut result = bid_with(&name, &mut solve, &job.domain, &job.package.problem);
+        let mut result = bid_with(&name, &mut solve, &job.domain, terms, &job.package.call);
         // The text may be a complaint about the task, or a plan in an unknown notation.
         if let (PlanResult::GaveUp(why), Some(text)) = (&mut result, written) {
             why.push_str(&format!(": its plan file has no step{}", last_words(&text)));
@@ -106,13 +114,11 @@ impl OwnBidder {
             PlanResult::Malformed(why) if !cancel.load(Ordering::Relaxed) => {
                 let why = format!("{why}; its files are in {}", self.folder.display());
                 self.failed = Some((Instant::now(), why.clone()));
-                PlanResult::Malformed(why)
+                Answer::new(PlanResult::Malformed(why))
             }
             // An anytime planner has been stopped with its best plan so far.
-            other if matches!(deadline.check(), Err(Interrupted::Late(_))) => {
-                Answer::new(other).cut_short().into()
-            }
-            other => other,
+            other if matches!(deadline.check(), Err(Interrupted::Late(_))) => Answer::new(other).cut_short(),
+            other => Answer::new(other),
         }
     }
 

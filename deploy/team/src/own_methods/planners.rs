@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use lamma_coordinator::internal::OwnMethods;
 use lamma_pddl::Name;
+use lamma_planning::plan::own_methods::OwnMethods;
 use thiserror::Error;
 
 use crate::executor::split_robots;
@@ -52,7 +52,7 @@ impl Planner {
     }
 
     /// The program and its arguments, with the paths of the domain, the problem and the plan.
-    pub fn words(&self, paths: [&Path; 3]) -> Vec<String> {
+    pub(crate) fn words(&self, paths: [&Path; 3]) -> Vec<String> {
         let fill = |piece: &str| {
             let filled = |(placeholder, path): (&str, &Path)| {
                 Some(format!("{}{}", piece.strip_suffix(placeholder)?, path.display()))
@@ -71,7 +71,7 @@ pub(super) struct Planners {
 }
 
 impl Planners {
-    pub fn parse(own: &OwnMethods) -> Result<Planners, PlannerError> {
+    pub(crate) fn parse(own: &OwnMethods) -> Result<Planners, PlannerError> {
         let mut planners = Planners::default();
         for value in &own.planners {
             let (robots, line) = split_robots(value).unzip();

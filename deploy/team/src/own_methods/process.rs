@@ -86,7 +86,7 @@ impl Process {
     }
 
     /// Ends it, and gives the end of its messages.
-    pub fn end(mut self) -> String {
+    pub(crate) fn end(mut self) -> String {
         self.kill();
         String::from_utf8_lossy(&self.tail.recv_timeout(LAST_MESSAGES).unwrap_or_default()).into_owned()
     }

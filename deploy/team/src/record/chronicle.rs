@@ -5,8 +5,8 @@ use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::result::{Deviation, RunResult};
-use lamma_protocol::internal::{Entry, RawLine};
+use lamma_planning::mission::result::{Deviation, RunResult};
+use lamma_protocol::record::{Entry, RawLine};
 use serde::Serialize;
 
 use super::pen::Pen;
@@ -42,12 +42,12 @@ impl Chronicle {
     /// Begins the record, unless the run has none, with what the run is about.
     pub fn begin(spec: &RunSpec, world: &World, bus: &str, folder: &Path) -> Chronicle {
         let chronicle = Chronicle::of(spec, folder);
-        chronicle.write_typed(&opening::task(spec, bus));
+        chronicle.write(&opening::task(spec, bus));
         if let Some(room) = opening::room(world) {
-            chronicle.write_typed(&room);
+            chronicle.write(&room);
         }
         if let Some(map) = chronicle.pen.as_ref().and_then(|_| map::entry(&spec.source, world)) {
-            chronicle.write_typed(&map);
+            chronicle.write(&map);
         }
         chronicle
     }
@@ -62,13 +62,9 @@ impl Chronicle {
     }
 
     /// A line, if there is a record.
-    pub fn write(&self, entry: &lamma_protocol::record::Entry) {
-        self.write_typed(&entry.clone().into());
-    }
-
-    pub(crate) fn write_typed(&self, entry: &Entry) {
+    pub fn write(&self, entry: &Entry) {
         if let Some(pen) = &self.pen {
-            pen.write_typed("launcher", entry);
+            pen.write("launcher", entry);
         }
     }
 
@@ -76,13 +72,13 @@ impl Chronicle {
     pub fn started(&self, processes: &[ProcessRecord]) {
         for ProcessRecord { role, name, pid, restarts } in processes {
             let (role, name) = ((*role).to_string(), name.clone());
-            self.write_typed(&Entry::Started { role, name, pid: *pid, restarts: *restarts });
+            self.write(&Entry::Started { role, name, pid: *pid, restarts: *restarts });
         }
     }
 
     /// A process has ended too early: its log gets the last that it wrote into the record.
-    pub fn died(&self, name: &str, how: &str) {
-        self.write_typed(&Entry::Died { name: name.into(), how: how.into() });
+    pub(crate) fn died(&self, name: &str, how: &str) {
+        self.write(&Entry::Died { name: name.into(), how: how.into() });
         let last = last_lines(&self.folder, name);
         let log = OpenOptions::new().create(true).append(true).open(log_file(&self.folder, name));
         // A log that cannot be written is no reason to end the run.
@@ -94,17 +90,17 @@ impl Chronicle {
 
     /// A robot is no longer part of a standing team.
     pub(crate) fn removed(&self, name: &str) {
-        self.write_typed(&Entry::Removed { name: name.into() });
+        self.write(&Entry::Removed { name: name.into() });
     }
 
     pub(crate) fn deviation(&self, Deviation { code, text, .. }: &Deviation) {
-        self.write_typed(&Entry::Deviation { code: code.to_string(), text: text.clone() });
+        self.write(&Entry::Deviation { code: code.to_string(), text: text.clone() });
     }
 
     /// The run is over.
-    pub fn end(&self, result: &RunResult) {
+    pub(crate) fn end(&self, result: &RunResult) {
         let outcome = result.outcome.name().to_string();
-        self.write_typed(&Entry::End { outcome, reason: result.reason.clone() });
+        self.write(&Entry::End { outcome, reason: result.reason.clone() });
     }
 }
 

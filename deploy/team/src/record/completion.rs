@@ -5,8 +5,8 @@
 
 use std::path::Path;
 
-use lamma_protocol::internal::{Entry, RawLine};
-use lamma_simulator::internal::LogEntry;
+use lamma_protocol::record::{Entry, RawLine};
+use lamma_simulator::LogEntry;
 
 use super::reader::LogReader;
 
@@ -56,7 +56,7 @@ impl LoggedTail {
     }
 
     /// Whether the log ends somewhere among these entries.
-    pub fn ends_among(&self, entries: &[LogEntry]) -> bool {
+    pub(crate) fn ends_among(&self, entries: &[LogEntry]) -> bool {
         self.after_landmark(entries).is_some()
     }
 

@@ -192,7 +192,7 @@ pub(super) fn of_lanes(world: &World<'_>, layout: &Layout) -> LaneMarks {
 
 /// The places on each of the vehicles' maps, if there are several.
 pub(super) fn levels(settings: &lamma_world::Settings, places: &[String]) -> Places {
-    let layout = lamma_world::internal::layout(settings);
+    let layout = lamma_world::layout(settings);
     let maps = BTreeMap::from_iter(layout.places.iter().map(|(name, node)| (Name::new(name), &node.map)));
     let mut levels = Places::new();
     for (index, place) in places.iter().enumerate() {

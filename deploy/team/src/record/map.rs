@@ -6,7 +6,7 @@ use lamma_pddl::ast::Init;
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::WorldState;
-use lamma_protocol::internal::{Entry, MapEntry};
+use lamma_protocol::record::{Entry, MapEntry};
 use lamma_roles::{Role, Roles};
 use lamma_structure::{Layout, Robot};
 
@@ -23,14 +23,9 @@ pub(super) fn entry(source: &WorldSource, world: &World) -> Option<Entry> {
     let World::Team(task) = world else { return None };
     let map = match source.user_world().ok()? {
         Some(world) => {
-            let map = of_task(
-                task,
-                world.on_lost.as_ref(),
-                &world.timing,
-                lamma_world::internal::positions(&world.settings),
-            );
-            let time_unit_s =
-                lamma_world::internal::time_unit(&world.settings).map(|unit| unit.as_secs_f64());
+            let map =
+                of_task(task, world.on_lost.as_ref(), &world.timing, lamma_world::positions(&world.settings));
+            let time_unit_s = lamma_world::time_unit(&world.settings).map(|unit| unit.as_secs_f64());
             MapEntry { levels: landmarks::levels(&world.settings, &map.places), time_unit_s, ..map }
         }
         None => of_task(task, None, &source.timing().ok()?, &BTreeMap::new()),

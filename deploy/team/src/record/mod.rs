@@ -19,16 +19,12 @@ mod workplaces;
 
 pub use chronicle::{Chronicle, ProcessRecord};
 pub use model::recorded;
+pub use modules::entry::{Module, ModuleCall, shortened};
+pub use modules::folder::module_calls;
 pub(crate) use modules::planning::PlanningLog;
+pub use pen::Pen;
 pub(crate) use pen::line_text;
-pub use pen::{Pen, put_aside};
+pub(crate) use pen::put_aside;
 pub use reader::FILE;
-pub(crate) use reader::{LogReader, rotated_file};
-
-/// For lamma's other crates; not a stable interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::modules::entry::{Module, ModuleCall, shortened};
-    pub use super::modules::folder::module_calls;
-    pub use super::reader::LogReader;
-}
+pub use reader::LogReader;
+pub(crate) use reader::rotated_file;

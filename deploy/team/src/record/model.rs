@@ -1,8 +1,7 @@
 //! A language model whose calls are logged.
 
 use lamma_lm::{LanguageModel, Overheard};
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::Model;
+use lamma_protocol::record::{Entry, Model};
 
 use super::modules::language::observer;
 use super::pen::Pen;
@@ -12,7 +11,7 @@ pub fn recorded(model: Box<dyn LanguageModel>, pen: Pen) -> Box<dyn LanguageMode
     let observer = observer(pen.folder().to_owned());
     let overheard = Overheard::new(model, move |model, call| {
         let (before, after) = (call.before, model.usage());
-        pen.write_typed(
+        pen.write(
             "coordinator",
             &Entry::Model(Model {
                 model: model.name(),

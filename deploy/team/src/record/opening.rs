@@ -1,8 +1,7 @@
 //! What the launcher tells of a run before it starts: the task, the team and the room.
 
 use lamma_domains::world::WorldSetup;
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::{Placed, Robot, Room, Task};
+use lamma_protocol::record::{Entry, Placed, Robot, Room, Task};
 
 use crate::run::spec::RunSpec;
 use crate::run::world::{self, World, WorldSource};

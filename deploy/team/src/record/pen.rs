@@ -8,10 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use lamma_bus::driver::Sink;
-use lamma_bus::internal;
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::{self, Begin, Clock, VERSION};
-use lamma_protocol::{Node, Tick};
+use lamma_protocol::Node;
+use lamma_protocol::record::{Begin, Clock, Entry, VERSION};
 use serde::Serialize;
 
 use super::clock;
@@ -23,11 +21,11 @@ use crate::run::storage::note_failed_write;
 
 /// A line with borrowed fields, for serialising.
 #[derive(Serialize)]
-struct Written<'e, E> {
+struct Written<'e> {
     t: u64,
     by: &'e str,
     #[serde(flatten)]
-    entry: &'e E,
+    entry: &'e Entry,
 }
 
 /// Appends whole lines to the record, by one `write` to a file opened for appending: the lines of many processes do
@@ -96,17 +94,13 @@ impl Pen {
     }
 
     /// Writes down what has happened now.
-    pub fn write(&self, by: &str, entry: &record::Entry) {
-        self.write_typed(by, &entry.clone().into());
-    }
-
-    pub(crate) fn write_typed(&self, by: &str, entry: &Entry) {
+    pub fn write(&self, by: &str, entry: &Entry) {
         let mut text = Vec::new();
         self.line(&mut text, self.now(), by, entry);
         self.append(None, &text);
     }
 
-    fn line(&self, text: &mut Vec<u8>, t: u64, by: &str, entry: &impl Serialize) {
+    fn line(&self, text: &mut Vec<u8>, t: u64, by: &str, entry: &Entry) {
         let start = text.len();
         // Not as a `Line`: a large team writes tens of thousands a second, and each entry would be copied.
         if let Err(error) = serde_json::to_writer(&mut *text, &Written { t, by, entry }) {
@@ -140,27 +134,12 @@ impl Pen {
     }
 
     /// The sink to which an event loop hands the log entries of its state machines. `start` is when the loop's tick 0
-    /// was, and `team` has the names of the robots.
-    pub fn sink(self, start: Instant, team: Vec<String>) -> Sink<'static> {
-        Box::new(self.writer::<record::Entry>(start, 0, team))
-    }
-
-    /// As [`Pen::sink`], for typed events. The names are those of the robots from the index `first` in the team.
-    #[doc(hidden)]
-    pub fn sink_typed(self, start: Instant, first: usize, names: Vec<String>) -> internal::Sink<'static> {
-        Box::new(self.writer::<Entry>(start, first, names))
-    }
-
-    fn writer<E: Serialize>(
-        self,
-        start: Instant,
-        first: usize,
-        names: Vec<String>,
-    ) -> impl FnMut(&[(Tick, Node, Box<E>)]) {
+    /// was. The names are those of the robots from the index `first` in the team.
+    pub fn sink(self, start: Instant, first: usize, names: Vec<String>) -> Sink<'static> {
         // A standing team's journals are older than its record, so tick 0 may lie before time 0.
         let (time, tick) = (self.now(), u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX));
         let mut text = Vec::new();
-        move |entries| {
+        Box::new(move |entries| {
             text.clear();
             for (at, node, entry) in entries {
                 let by = match node {
@@ -175,7 +154,7 @@ impl Pen {
                 self.line(&mut text, (time + at.0).saturating_sub(tick), by, entry);
             }
             self.append(self.kept_open.as_deref(), &text);
-        }
+        })
     }
 }
 
@@ -228,10 +207,14 @@ fn only_a_standing_teams_event_loops_follow_a_new_file() {
         if is_rotated {
             File::create(folder.path().join(crate::manifest::STANDING)).unwrap();
         }
-        let mut sink = Pen::open(folder.path(), "run").unwrap().sink(Instant::now(), Vec::new());
+        let mut sink = Pen::open(folder.path(), "run").unwrap().sink(Instant::now(), 0, Vec::new());
         std::fs::rename(&record, &earlier).unwrap();
         File::create(&record).unwrap();
-        sink(&[(Tick(0), Node::Simulator, Box::new(record::Entry::Note { text: "afterwards".into() }))]);
+        sink(&[(
+            lamma_protocol::Tick(0),
+            Node::Simulator,
+            Box::new(Entry::Note { text: "afterwards".into() }),
+        )]);
         let text = std::fs::read_to_string(if is_rotated { record } else { earlier }).unwrap();
         assert!(text.contains("afterwards"), "{text}");
     }

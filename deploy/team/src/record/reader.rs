@@ -5,7 +5,7 @@ use std::io::{self, BufRead, BufReader};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use lamma_protocol::internal::RawLine;
+use lamma_protocol::record::RawLine;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 

@@ -7,9 +7,8 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use lamma_coordinator::result::{Deviation, DeviationCode};
-use lamma_lm::internal::{Event, Setting, refusal_note};
-use lamma_lm::{LanguageModel, Ledger, Overheard, Usage};
+use lamma_lm::{Event, LanguageModel, Ledger, Overheard, Setting, Usage, refusal_note};
+use lamma_planning::mission::result::{Deviation, DeviationCode};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -50,6 +49,9 @@ struct Departures {
     /// The kinds of prompt that differ from those of the cassette that is replayed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     changed_prompts: BTreeSet<String>,
+    /// The kinds of prompt whose answers were used despite an objection.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    unrepaired_prompts: BTreeSet<String>,
     /// The user's parameters that the server has refused.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     refused_parameters: BTreeSet<String>,
@@ -58,13 +60,20 @@ struct Departures {
 /// The deviations that a run's account shows.
 pub(crate) fn deviations(folder: &Path) -> Vec<Deviation> {
     let bytes = std::fs::read(folder.join(FILE)).unwrap_or_default();
-    let Departures { changed_prompts, refused_parameters } =
+    let Departures { changed_prompts, unrepaired_prompts, refused_parameters } =
         serde_json::from_slice(&bytes).unwrap_or_default();
     let mut deviations = Vec::new();
     if !changed_prompts.is_empty() {
         let prompts = Vec::from_iter(changed_prompts).join(", ");
         let text = format!("these prompts differ from those that the cassette was recorded with: {prompts}");
         deviations.push(Deviation::new(DeviationCode::PromptChanged, text));
+    }
+    if !unrepaired_prompts.is_empty() {
+        let prompts = Vec::from_iter(unrepaired_prompts).join(", ");
+        let text = format!(
+            "the cassette has no reply to an objection, so its answers to these prompts were used as they are: {prompts}"
+        );
+        deviations.push(Deviation::new(DeviationCode::ObjectionWaived, text));
     }
     for name in refused_parameters {
         deviations.push(Deviation::new(DeviationCode::ParameterRefused, refusal_note(&name)));
@@ -89,7 +98,7 @@ impl FromStr for Price {
 
 impl Account {
     /// The path of a run's account. The account of an earlier run in this folder is removed.
-    pub fn begin(folder: &Path) -> PathBuf {
+    pub(crate) fn begin(folder: &Path) -> PathBuf {
         let path = folder.join(FILE);
         // As a rule there is no such file.
         let _ = std::fs::remove_file(&path);
@@ -168,7 +177,11 @@ impl fmt::Display for Account {
 }
 
 /// Wraps the model so that its account is written to the file after each call.
-pub fn accounted(model: Box<dyn LanguageModel>, file: &Path, price: Option<Price>) -> Box<dyn LanguageModel> {
+pub(crate) fn accounted(
+    model: Box<dyn LanguageModel>,
+    file: &Path,
+    price: Option<Price>,
+) -> Box<dyn LanguageModel> {
     JointAccount::new(file, price).of(model)
 }
 
@@ -194,6 +207,9 @@ impl JointAccount {
             let mut noted = noted.lock().unwrap_or_else(PoisonError::into_inner);
             if exchange.is_prompt_changed {
                 noted.changed_prompts.insert(exchange.prompt.to_owned());
+            }
+            if matches!(exchange.verdict, lamma_lm::Verdict::Unrepaired(_)) {
+                noted.unrepaired_prompts.insert(exchange.prompt.to_owned());
             }
             noted.refused_parameters.extend(exchange.omitted.iter().map(|name| (*name).to_owned()));
         })));

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use lamma_bus::Bus;
-use lamma_coordinator::Understanding;
+use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::Node;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -13,12 +13,12 @@ use super::storage::note_failed_write;
 const MISSION: &str = "mission.json";
 
 /// Stores the mission as the coordinator understands it.
-pub fn write_mission(folder: &Path, mission: &Understanding) {
+pub(crate) fn write_mission(folder: &Path, mission: &MissionSpec) {
     write(&folder.join(MISSION), mission);
 }
 
 /// The mission of the run in `folder`, if it got that far.
-pub fn mission(folder: &Path) -> Option<Understanding> {
+pub fn mission(folder: &Path) -> Option<MissionSpec> {
     read(&folder.join(MISSION))
 }
 

@@ -3,11 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lamma_coordinator::Team;
 use lamma_pddl::ast::{Condition, Init, Problem};
-use lamma_pddl::internal::{Constraint, Formula, TaskConstraints, all, parse_constraint};
 use lamma_pddl::multi_agent::TeamTask;
-use lamma_pddl::{Name, Timing};
+use lamma_pddl::{Constraint, Formula, Name, TaskConstraints, Timing, all, parse_constraint};
+use lamma_planning::team::Team;
 
 use crate::constrained_task::{ConstrainedTask, WrittenTask};
 use crate::error::Failure;

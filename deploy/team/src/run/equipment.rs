@@ -4,8 +4,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::Action;
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_planner::Interpreter;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{EQUIPMENT, channel_name, is_channel};
+use lamma_protocol::{AgentId, EQUIPMENT, channel_name, is_channel};
 use lamma_structure::actions::needs_no_robot;
 use lamma_structure::fillers;
 
@@ -21,7 +20,6 @@ const MOST_CHANNELS: usize = 32;
 impl RunSpec {
     /// Gives the equipment its channels, if the world has actions without a robot. These stay with the robots where robots
     /// have executors and the equipment has none, since nothing may be simulated there that the user did not ask for.
-    #[doc(hidden)]
     pub fn with_equipment(mut self) -> Result<RunSpec, Failure> {
         let has_executor = self.executors.has_equipment();
         if !has_executor && !self.executors.is_empty() {
@@ -49,7 +47,6 @@ impl RunSpec {
     }
 
     /// The same run with robots that do all actions.
-    #[doc(hidden)]
     #[must_use]
     pub fn without_equipment(mut self) -> RunSpec {
         if let WorldSource::Pddl(files) = &mut self.source {
@@ -59,7 +56,6 @@ impl RunSpec {
     }
 
     /// The members of the roster that are channels of the equipment.
-    #[doc(hidden)]
     pub fn channels(&self) -> impl Iterator<Item = (AgentId, &str)> {
         self.agents().filter(|(_, name)| is_channel(name))
     }
@@ -67,7 +63,6 @@ impl RunSpec {
 
 impl WorldSource {
     /// The names of the roster without the equipment's channels.
-    #[doc(hidden)]
     pub fn robot_names(&self) -> Vec<&str> {
         self.names().into_iter().filter(|name| !is_channel(name)).collect()
     }

@@ -16,12 +16,10 @@ use lamma_domains::records::{decode, records};
 use lamma_domains::seed::Seed;
 use lamma_domains::spelling;
 use lamma_domains::world::WorldSetup;
-use lamma_planner::GroundAct;
-use lamma_protocol::AgentId;
-use lamma_simulator::{Event, Happening};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
+use crate::fault::grammar::{Fault, Mishap, Trigger};
 
 /// The steps before which random events happen: early ones, so that they meet most plans.
 const EARLY: usize = 6;
@@ -94,35 +92,28 @@ pub fn random(setup: &WorldSetup, count: u32, seed: u64) -> Vec<ScriptLine> {
         .collect()
 }
 
-/// The script in terms of the world.
-pub fn resolve(script: &[ScriptLine], setup: &WorldSetup) -> Result<Vec<Event>, Failure> {
-    script.iter().map(|line| event(line, setup)).collect()
-}
-
-fn event(line: &ScriptLine, setup: &WorldSetup) -> Result<Event, Failure> {
-    let agent = setup.members.iter().position(|m| nearest::same(&m.name, &line.robot)).ok_or_else(|| {
-        let hint = nearest::hint(&line.robot, setup.members.iter().map(|m| m.name.as_str()));
-        Failure::bad_input(format!("events: the team has no robot named `{}`{hint}", line.robot))
-    })?;
-    let thing = |name: &String| {
-        setup.thing(&spelling::object(name)).map(|t| t.name.clone()).ok_or_else(|| {
-            let hint = nearest::hint(name, setup.things.iter().map(|t| t.name.as_str()));
-            Failure::bad_input(format!("events: the scene has no object named `{name}`{hint}"))
-        })
-    };
-    let what = match (&line.moved, &line.to, &line.close, line.fail) {
-        (Some(x), Some(to), None, false) => {
-            Happening::Act(GroundAct::new("ObjectMoved", [thing(x)?.as_str(), thing(to)?.as_str()]))
-        }
-        (None, None, Some(door), false) => {
-            Happening::Act(GroundAct::new("DoorClosed", [thing(door)?.as_str()]))
-        }
-        (None, None, None, true) => Happening::Fail,
-        _ => {
-            let what =
-                "events: each event needs exactly one of: `move` (with `to`), `close`, or `\"fail\": true`";
-            return Err(Failure::bad_input(what.to_string()));
-        }
-    };
-    Ok(Event { agent: AgentId(agent as u16), step: line.before_step, what })
+impl ScriptLine {
+    /// The event as a fault, with the names of the world.
+    pub(crate) fn fault(&self, setup: &WorldSetup) -> Result<Fault, Failure> {
+        let robot = setup.members.iter().find(|m| nearest::same(&m.name, &self.robot)).ok_or_else(|| {
+            let hint = nearest::hint(&self.robot, setup.members.iter().map(|m| m.name.as_str()));
+            Failure::bad_input(format!("events: the team has no robot named `{}`{hint}", self.robot))
+        })?;
+        let thing = |name: &String| {
+            setup.thing(&spelling::object(name)).map(|t| t.name.clone()).ok_or_else(|| {
+                let hint = nearest::hint(name, setup.things.iter().map(|t| t.name.as_str()));
+                Failure::bad_input(format!("events: the scene has no object named `{name}`{hint}"))
+            })
+        };
+        let mishap = match (&self.moved, &self.to, &self.close, self.fail) {
+            (Some(x), Some(to), None, false) => Mishap::Move(thing(x)?, thing(to)?),
+            (None, None, Some(door), false) => Mishap::Close(thing(door)?),
+            (None, None, None, true) => Mishap::Fail,
+            _ => {
+                let what = "events: each event needs exactly one of: `move` (with `to`), `close`, or `\"fail\": true`";
+                return Err(Failure::bad_input(what.to_string()));
+            }
+        };
+        Ok(Fault::World(robot.name.clone(), Trigger::Step(self.before_step), mishap))
+    }
 }

@@ -2,14 +2,15 @@
 
 use super::spec::RunSpec;
 use crate::error::Failure;
+use crate::fault::grammar::Fault;
 use crate::fault::sweep::Course;
 
 /// The faults of `--fault`, settled: who `any` is, the seed says.
-pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Failure> {
+pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<Fault>, Failure> {
     let team = Course::unknown(spec.source.robot_names());
     let mut settled = Vec::new();
     for line in lines {
-        let runs = team.injections(line, spec.seed, &settled).map_err(Failure::bad_input)?;
+        let runs = team.faults(line, spec.seed, &settled).map_err(Failure::bad_input)?;
         let [faults] = runs.as_slice() else {
             return Err(Failure::bad_input(format!(
                 "`{line}` expands to several faults, but `lamma run` accepts only one per --fault: use `lamma \
@@ -18,5 +19,5 @@ pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Fa
         };
         settled.extend_from_slice(faults);
     }
-    Ok(settled.iter().map(ToString::to_string).collect())
+    Ok(settled)
 }

@@ -141,7 +141,7 @@ pub fn claim(folder: &Path) -> std::io::Result<()> {
     std::fs::create_dir_all(folder.join("logs"))
 }
 
-/// Whether a run has had this folder. Releases up to 0.1.9 reserved nothing.
+/// Whether a run has had this folder. Its files count even if nothing is reserved.
 pub fn is_claimed(folder: &Path) -> bool {
     OutputFile::within(folder, SETTINGS).is_reserved()
         || folder.join(SETTINGS).is_file() && folder.join("logs").is_dir()

@@ -4,14 +4,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lamma_coordinator::internal::{GivenPlan, PlanFile};
-use lamma_coordinator::{Steps, house};
+use lamma_machine::machine::PlanFile;
 use lamma_pddl::ast::TypedName;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
 use lamma_pddl::{Name, Source};
-use lamma_planner::internal::{Judgement, PlanSteps, Snapshot, Validator, WrittenPlan, spaced_out};
 use lamma_planner::timed::{SEPARATION, TimedInterpreter};
-use lamma_planner::{GroundAct, TimedStep};
+use lamma_planner::{
+    GroundAct, Judgement, PlanSteps, Snapshot, TimedStep, Validator, WrittenPlan, spaced_out,
+};
+use lamma_planning::mission::method::Steps;
+use lamma_planning::plan::given::GivenPlan;
 use lamma_structure::{ALLOW_OVERLAPS, Occupancy, Overlap};
 use lamma_world::parse_goal;
 
@@ -33,13 +35,13 @@ pub fn attach(spec: &mut RunSpec, file: &Path) -> Result<(), Failure> {
     if let WorldSource::Pddl(files) = &mut spec.source {
         files.task = files.task.take().or(preferred.map(|goal| Task::Condition(goal.text())));
     }
-    spec.options.given_plan = Some(file);
+    spec.options.coordinator.given_plan = Some(file);
     Ok(())
 }
 
 /// The run's given plan, if it has one. An experiment may have changed the seed or the team since it was attached.
 pub(crate) fn of_run(spec: &RunSpec) -> Result<Option<GivenPlan>, Failure> {
-    spec.options.given_plan.as_ref().map(|file| Ok(read(spec, file, &|_| {})?.0)).transpose()
+    spec.options.coordinator.given_plan.as_ref().map(|file| Ok(read(spec, file, &|_| {})?.0)).transpose()
 }
 
 /// The plan, and in a problem with preferences the goal with those that it keeps. `note` is told how the plan differs
@@ -289,11 +291,11 @@ fn team_task(spec: &RunSpec) -> Result<TeamTask, Failure> {
         return Err(Failure::bad_input("--execute-plan needs the plan's goal in PDDL: pass --goal"));
     };
     let goal = parse_goal(goal, &setup.domain, &setup.objects)?;
-    let robot = |member: &lamma_coordinator::Member| TeamAgent {
+    let robot = |member: &lamma_planning::team::Member| TeamAgent {
         name: member.name.clone(),
         actions: member.domain.actions.iter().map(|action| action.name.clone()).collect(),
     };
-    let agents = house::team(&setup).members.iter().map(robot).collect();
+    let agents = lamma_machine::household::team::team(&setup).members.iter().map(robot).collect();
     let (domain, objects, init) = (setup.domain, setup.objects, setup.init);
     Ok(TeamTask { domain, objects, init, goal, metric: None, agents, agentless: Vec::new() })
 }

@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use lamma_pddl::source::MAX_SOURCE_BYTES;
-use lamma_world::internal::Sight;
-use lamma_world::{World, WorldError};
+use lamma_world::{Sight, World, WorldError};
 
 /// A world with fewer bytes in its files is parsed each time: that is quick, and its copy would hold memory.
 const LEAST_BYTES: u64 = 1 << 20;

@@ -3,12 +3,10 @@
 pub mod account;
 pub mod artefacts;
 mod constraints;
-#[doc(hidden)]
 pub mod equipment;
 pub mod events;
 pub mod faults;
 pub mod folder;
-#[doc(hidden)]
 pub mod given_plan;
 mod last_world;
 pub mod members;
@@ -18,6 +16,5 @@ pub(crate) mod reading;
 pub mod spec;
 pub(crate) mod storage;
 pub mod user_world;
-#[doc(hidden)]
 pub mod vehicles;
 pub mod world;

@@ -1,8 +1,8 @@
 //! What a team did or plans to do, as a plan for the user's own PDDL files.
 
-use lamma_coordinator::result::{ActionResult, RunResult};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
+use lamma_planning::mission::result::{ActionResult, RunResult};
 
 use super::world::{World, WorldSource};
 use crate::error::Failure;

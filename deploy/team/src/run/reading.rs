@@ -1,6 +1,6 @@
 //! What the reader of a run's instruction knows of the world.
 
-use lamma_lm::internal::read_back;
+use lamma_lm::read_back;
 use lamma_lm::world::{Meaning, Vocabulary};
 use lamma_pddl::ast::Init;
 use lamma_pddl::parse_condition;
@@ -19,7 +19,7 @@ pub(crate) fn at_start(world: &World) -> Result<Vocabulary, Failure> {
     Ok(vocabulary(world)?
         .with_abilities(abilities.collect())
         .with_values(world.task.init.iter().filter_map(value).collect())
-        .at_start(lamma_world::internal::time_unit(&world.settings)))
+        .at_start(lamma_world::time_unit(&world.settings)))
 }
 
 /// The goal of `--goal` in English, in a world of the user's own.

@@ -1,5 +1,6 @@
 //! A run, as it is written into its folder for the processes to find.
 
+mod options;
 pub(crate) mod stored_world;
 
 use std::collections::BTreeMap;
@@ -8,27 +9,26 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use lamma_bus::faulty::Plan;
-use lamma_coordinator::decompose::Instruction;
-use lamma_coordinator::internal::Tidy;
-use lamma_coordinator::{Method, Options, Patience};
 use lamma_lm::{Extra, Wording};
-use lamma_pddl::internal::Hidden;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::is_channel;
-use lamma_world::internal::{Conduct, conduct};
+use lamma_machine::fleet::patience::Patience;
+use lamma_machine::machine::{Options, Tidy};
+use lamma_pddl::Hidden;
+use lamma_planning::mission::instruction::Instruction;
+use lamma_planning::mission::method::Method;
+use lamma_protocol::{AgentId, is_channel};
+use lamma_world::{Conduct, conduct};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
 use crate::executor::{Endpoint, Executors, Site};
-use crate::fault::capability;
 use crate::fault::grammar::Fault;
-use crate::fault::internal::{Injection, injections};
-use crate::fault::partition::bus_plan;
+use crate::fault::{bus_faults, capability};
 use crate::own_methods;
 use crate::run::account::Price;
-use crate::run::events::ScriptLine;
+use crate::run::events::{self, ScriptLine};
 use crate::run::world::{Task, World, WorldSource};
+
+pub use options::RunOptions;
 
 /// Who allocates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,9 +73,9 @@ pub struct RunSpec {
     /// How long the others are waited for.
     #[serde(default)]
     pub patience: Patience,
-    /// The coordinator's optional settings.
+    /// The optional settings.
     #[serde(default)]
-    pub options: Options,
+    pub options: RunOptions,
     /// Robots that live on other hosts, by the host's name.
     #[serde(default)]
     pub away: BTreeMap<String, Vec<u16>>,
@@ -90,7 +90,7 @@ pub struct RunSpec {
     pub workers: Option<u16>,
     /// Faults at their moments, as `--fault` takes them.
     #[serde(default)]
-    pub inject: Vec<String>,
+    pub inject: Vec<Fault>,
     /// The programs that carry out robots' steps.
     #[serde(default, skip_serializing_if = "Executors::is_empty")]
     pub executors: Executors,
@@ -162,8 +162,7 @@ pub const EXPANSIONS: u64 = 200_000;
 impl RunSpec {
     /// A run with the defaults of `lamma run`.
     pub fn new(source: WorldSource) -> RunSpec {
-        let mut options = Options::default();
-        options.tidy = Tidy::Default;
+        let coordinator = Options { tidy: Tidy::Default, ..Options::default() };
         RunSpec {
             id: String::new(),
             seed: 0,
@@ -179,7 +178,7 @@ impl RunSpec {
             events: Vec::new(),
             random_events: 0,
             patience: Patience::default(),
-            options,
+            options: RunOptions { coordinator, ..RunOptions::default() },
             away: BTreeMap::new(),
             fault_bus: None,
             back_ms: None,
@@ -195,7 +194,7 @@ impl RunSpec {
     pub fn world(&self) -> Result<World, Failure> {
         let mut world = self.source.world(self.seed)?;
         if let World::Team(task) = &mut world {
-            capability::guard(task, &self.injected()?);
+            capability::guard(task, &self.inject);
         }
         Ok(world)
     }
@@ -203,26 +202,24 @@ impl RunSpec {
     /// The durative actions and timed literals that belong to [`RunSpec::world`].
     pub fn timing(&self) -> Result<lamma_pddl::Timing, Failure> {
         let mut timing = self.source.timing()?;
-        capability::guard_durative(&mut timing, &self.injected()?);
+        capability::guard_durative(&mut timing, &self.inject);
         Ok(timing)
     }
 
     /// What the team does not see of [`RunSpec::world`].
-    #[doc(hidden)]
     pub fn hidden(&self) -> Result<Hidden, Failure> {
         if self.options.hide
             && let World::Household(setup) = self.world()?
         {
-            return Ok(lamma_domains::internal::hidden(&setup));
+            return Ok(lamma_domains::hidden(&setup));
         }
         Ok(self.source.user_world()?.map(|world| world.hidden).unwrap_or_default())
     }
 
     /// The `[on_request]` and `[restore]` of `world`, which is [`RunSpec::world`]. Only a household needs it.
-    #[doc(hidden)]
     pub fn conduct(&self, world: Option<&World>) -> Result<Conduct, Failure> {
         if let Some(World::Household(setup)) = world {
-            let settings = lamma_domains::internal::SETTINGS;
+            let settings = lamma_domains::SETTINGS;
             return Conduct::parse(settings, &setup.domain, &setup.objects).map_err(Failure::fault);
         }
         Ok(self.source.user_world()?.map(|world| conduct(&world).clone()).unwrap_or_default())
@@ -257,7 +254,6 @@ impl RunSpec {
     }
 
     /// Brings the file up to date in which robots find what their vehicles know of the world.
-    #[doc(hidden)]
     pub fn write_site(&self, folder: &Path) -> Result<(), Failure> {
         let Some(site) = self.site()? else { return Ok(()) };
         let path = Site::file(folder);
@@ -270,7 +266,7 @@ impl RunSpec {
     }
 
     /// How many robots share a process.
-    pub fn per_seat(&self) -> u16 {
+    pub(crate) fn per_seat(&self) -> u16 {
         self.workers.map_or(1, |workers| self.first_slots().div_ceil(workers.max(1)).max(1))
     }
 
@@ -283,7 +279,6 @@ impl RunSpec {
     }
 
     /// The spec with the names of added robots in their slots.
-    #[doc(hidden)]
     pub fn with_robots(&self, robots: impl IntoIterator<Item = (u16, String)>) -> RunSpec {
         let mut spec = self.clone();
         if let WorldSource::Pddl(files) = &mut spec.source {
@@ -307,23 +302,41 @@ impl RunSpec {
         }
     }
 
-    /// What is wrong with the bus by design.
-    pub fn faults(&self) -> Result<Option<Plan>, Failure> {
-        let plan = |text: &str| bus_plan(text, &self.source.names());
-        self.fault_bus.as_deref().map(plan).transpose().map_err(Failure::bad_input)
+    /// The faults of `--fault`, in the order of their numbers: the [ongoing](Fault::is_ongoing) ones last.
+    pub fn injected(&self) -> Vec<Fault> {
+        let mut faults = self.inject.clone();
+        faults.sort_by_key(Fault::is_ongoing);
+        faults
     }
 
-    /// What is done to the run on purpose, except for slowdowns, rates of failures and outages. Times are rounded down.
-    pub fn injected(&self) -> Result<Vec<Fault>, Failure> {
-        let all = injections(&self.inject).map_err(Failure::bad_input)?;
-        Ok(all.iter().filter_map(Injection::fault).cloned().collect())
+    /// All faults, in the order of their numbers: the [injected](RunSpec::injected) ones, the events, and those of the bus.
+    pub fn faults(&self) -> Result<Vec<Fault>, Failure> {
+        let mut faults = self.injected();
+        if self.has_events()
+            && let World::Household(setup) = self.source.world(self.seed)?
+        {
+            let script =
+                [self.events.clone(), events::random(&setup, self.random_events, self.seed)].concat();
+            for line in &script {
+                faults.push(line.fault(&setup)?);
+            }
+        }
+        if let Some(text) = &self.fault_bus {
+            faults.extend(bus_faults::faults(text, &self.source.names()).map_err(Failure::bad_input)?);
+        }
+        Ok(faults)
+    }
+
+    /// Whether it has a script of events, or draws some.
+    pub fn has_events(&self) -> bool {
+        !self.events.is_empty() || self.random_events > 0
     }
 
     /// Writes the spec and each robot's own domain into the folder of the run.
     pub fn write(&self, folder: &Path, world: &World) -> Result<(), Failure> {
         self.endpoints()?;
         self.check_clock()?;
-        own_methods::check(&self.options.own_methods, self.method, &self.source.robot_names())?;
+        own_methods::check(&self.options.coordinator.own_methods, self.method, &self.source.robot_names())?;
         let robots = folder.join("robots");
         fs::create_dir_all(&robots).map_err(|e| Failure::io("create", &robots, &e))?;
         let write =

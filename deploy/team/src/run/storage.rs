@@ -3,7 +3,7 @@
 use std::fs::{self, File};
 use std::path::Path;
 
-use lamma_coordinator::result::{Deviation, DeviationCode};
+use lamma_planning::mission::result::{Deviation, DeviationCode};
 
 /// An empty file, which can be made on a full disk too.
 const MARK: &str = ".incomplete";

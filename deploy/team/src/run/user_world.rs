@@ -7,8 +7,7 @@ use std::path::{Path, PathBuf};
 use lamma_lm::world::Vocabulary;
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::TeamTask;
-use lamma_world::internal::Sight;
-use lamma_world::{World, WorldError};
+use lamma_world::{Sight, World, WorldError};
 use serde::{Deserialize, Serialize};
 
 use super::last_world;
@@ -21,7 +20,6 @@ const LONGEST_NAME: usize = 200;
 /// Where a world's files are.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Location {
     /// A world's folder.
     Folder(PathBuf),
@@ -31,7 +29,6 @@ pub enum Location {
 
 /// How a world is loaded, in every process that sees it whole.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct UserWorld {
     /// Its files.
     pub location: Location,
@@ -40,7 +37,6 @@ pub struct UserWorld {
     /// Only so many robots take part.
     pub first: Option<usize>,
     /// The team sees what the world hides.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub reveal: bool,
 }
@@ -70,7 +66,6 @@ impl UserWorld {
     }
 
     /// With `--reveal`, or without.
-    #[doc(hidden)]
     #[must_use]
     pub fn revealing(self, reveal: bool) -> Self {
         UserWorld { reveal, ..self }
@@ -123,7 +118,7 @@ pub fn vocabulary(world: &World) -> Result<Vocabulary, Failure> {
 fn node_names(world: &World) -> BTreeMap<String, Vec<String>> {
     let objects = BTreeSet::from_iter(world.task.objects.iter().map(|object| &object.name));
     let is_object = |place: &str| objects.contains(&Name::new(place));
-    let nodes = lamma_world::internal::layout(&world.settings).places.iter();
+    let nodes = lamma_world::layout(&world.settings).places.iter();
     let foreign = nodes.filter(|(place, node)| !node.id.is_ascii() && is_object(place));
     foreign.map(|(place, node)| (place.clone(), vec![node.id.clone()])).collect()
 }

@@ -4,7 +4,7 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::standing::{MissionStatus, State};
+use lamma_standing::{MissionStatus, State};
 
 /// JSON lines in 251 files, chosen by a hash of the id, so that a look-up reads little and needs no index.
 pub(super) struct Archive(PathBuf);

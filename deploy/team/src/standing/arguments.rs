@@ -1,9 +1,9 @@
 //! The keys that each request of a standing team's control socket takes, read from the JSON schema of its type. HTTP
 //! and MCP publish them and check their clients' input against them, so that a refusal names the key.
 
-use lamma_coordinator::standing::{Pause, Rejection, Request, Resume};
 use lamma_pddl::Name;
 use lamma_pddl::suggest::did_you_mean;
+use lamma_standing::{Pause, Rejection, Request, Resume};
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::standing::{Answer, MissionStatus, Overload};
+use lamma_standing::{Answer, MissionStatus, Overload};
 
 /// How long `status` waits for the coordinator. A pass that takes as long is an overload.
 pub(super) const PATIENCE: Duration = Duration::from_secs(2);
@@ -46,16 +46,16 @@ impl Bulletin {
         now >= self.taken_at + RENEWAL
     }
 
-    pub fn renew(&mut self, status: Answer, now: Instant) {
+    pub(crate) fn renew(&mut self, status: Answer, now: Instant) {
         (self.status, self.taken_at) = (status, now);
         self.news.clear();
     }
 
-    pub fn note_change(&mut self, mission: MissionStatus) {
+    pub(crate) fn note_change(&mut self, mission: MissionStatus) {
         self.news.push(mission);
     }
 
-    pub fn note_pass(&mut self, now: Instant) {
+    pub(crate) fn note_pass(&mut self, now: Instant) {
         let took = now - std::mem::replace(&mut self.passed_at, now);
         if took >= PATIENCE {
             self.long_pass = Some((now, took));

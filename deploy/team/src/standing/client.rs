@@ -6,8 +6,8 @@ use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::standing::{Answer, MissionStatus, Rejection, Request};
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::shell_word;
+use lamma_standing::{Answer, MissionStatus, Rejection, Request};
 
 use super::folder::TeamDir;
 use super::wire::{self, MAX_LINE, Reply};
@@ -20,7 +20,6 @@ pub(super) const RETRY: Duration = Duration::from_millis(20);
 
 /// Why a request has no answer.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ClientError {
     /// The team refused it.
     #[error(transparent)]

@@ -8,20 +8,21 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{Worker, drive_typed};
-use lamma_bus::internal::Settings;
-use lamma_coordinator::decompose::{Instruction, interpret_in_household};
-use lamma_coordinator::standing::internal::{
-    IDLE_ROBOT, IdleRule, NoRule, ReadTurn, RuleMeaning, RuleReading, Rules, SPOKEN_UNIT, TurnReader,
-    TurnReading, Words, run_rule_reading, run_turn_reading, run_without_model, with_rules,
-};
-use lamma_coordinator::standing::{Standing, StandingDone, StandingJob};
-use lamma_coordinator::{Member, Team, Understood};
+use lamma_bus::driver::{Settings, Worker, drive};
 use lamma_lm::LanguageModel;
 use lamma_lm::world::Vocabulary;
+use lamma_machine::household::decompose::interpret_in_household;
+use lamma_machine::language::reference::ReadTurn;
+use lamma_machine::language::rule::{NoRule, RuleMeaning, RuleReading};
+use lamma_machine::language::turn::{TurnReader, TurnReading, Words};
+use lamma_machine::machine::work::{Done, Work};
 use lamma_pddl::multi_agent::TeamAgent;
+use lamma_planning::mission::instruction::Instruction;
+use lamma_planning::mission::understand::Understood;
+use lamma_planning::team::{Member, Team};
 use lamma_protocol::Node;
-use lamma_world::internal::{idle, time_unit};
+use lamma_standing::{IDLE_ROBOT, IdleRule, Rules, SPOKEN_UNIT, Standing, StandingDone, StandingJob};
+use lamma_world::{idle, time_unit};
 
 use super::folder::TeamDir;
 use super::models::{Models, is_served, parallel_readings};
@@ -46,57 +47,38 @@ pub fn coordinate(
     spec: &RunSpec,
     kept: Kept,
     bus: &mut dyn Bus,
-    settings: lamma_bus::driver::Settings<'_, StandingDone>,
-) -> Result<(), Failure> {
-    coordinate_typed(team, spec, kept, bus, settings.into())
-}
-
-/// [`coordinate`] with a sink for typed events.
-#[doc(hidden)]
-pub fn coordinate_typed(
-    team: TeamDir,
-    spec: &RunSpec,
-    kept: Kept,
-    bus: &mut dyn Bus,
-    settings: Settings<'_, StandingDone>,
+    settings: Settings<'_>,
 ) -> Result<(), Failure> {
     let spec = &spec.with_robots(roster::read(team.path()).unwrap_or_default());
     let world = Arc::new(spec.world()?);
     let Parts { machine, mut workers } = coordinator_parts(spec, team.path(), None, || Ok(world.clone()))?;
     let planner = workers.pop().ok_or_else(|| Failure::fault("the coordinator has no worker"))?;
-    let machine = Standing::resume(machine.0, kept.lines(), kept.now()).map_err(Failure::fault)?;
+    let machine = Standing::resume(machine, kept.lines(), kept.now()).map_err(Failure::fault)?;
     let present = Present::default();
     let decomposer = Decomposer::new(spec, team.path(), world, present.clone())?;
     let rules = Rules {
-        has_dialogue: true,
         has_slow_model: is_served(&spec.lm),
         parallel_readings: parallel_readings(&spec.lm),
         reconsiders: spec.method.refinements > 0 && !matches!(*decomposer.world, World::Household(_)),
         ..decomposer.user_world.as_ref().map(rules).unwrap_or_default()
     };
-    let machine = with_rules(machine, rules);
+    let machine = machine.with_rules(rules);
     let shared = Arc::new((Mutex::new(planner), decomposer));
     let worker = || -> Worker<StandingJob, StandingDone> {
         let shared = shared.clone();
         Box::new(move |job, cancel| match job {
-            StandingJob::Core(job) => {
-                let read = |rule: &RuleReading| shared.1.read_rule(rule, cancel);
-                let read_turn = |turn: &TurnReading| {
+            StandingJob::Core(work) => StandingDone::Core(match work {
+                Work::ReadRule(rule) => Done::RuleRead(shared.1.read_rule(&rule, cancel)),
+                Work::ReadTurn(turn) => Done::TurnRead(
                     shared
                         .1
-                        .read(turn, cancel)
-                        .unwrap_or_else(|failure| Understood::Failed(failure.text).into())
-                };
-                let done = run_rule_reading(job, read)
-                    .or_else(|job| run_turn_reading(*job, read_turn))
-                    .or_else(|job| run_without_model(*job, cancel));
-                StandingDone::Core(done.unwrap_or_else(|job| {
-                    shared.0.lock().unwrap_or_else(PoisonError::into_inner)(*job, cancel)
-                }))
-            }
-            StandingJob::Read(..) => StandingDone::Read(Box::new(Understood::Failed(
-                "this team can only interpret instructions through a dialogue".into(),
-            ))),
+                        .read(&turn, cancel)
+                        .unwrap_or_else(|failure| Understood::Failed(failure.text).into()),
+                ),
+                work => work.run_without_model(cancel).unwrap_or_else(|question| {
+                    shared.0.lock().unwrap_or_else(PoisonError::into_inner)(Work::Ask(*question), cancel)
+                }),
+            }),
             StandingJob::Check(check) => StandingDone::Checked(check.run(cancel)),
         })
     };
@@ -105,7 +87,7 @@ pub fn coordinate_typed(
         ControlPort::open(team, &machine, present).map_err(|e| Failure::io("open", &socket, &e))?;
     drop(kept.records);
     let settings = Settings { journal: Some(kept.journal), ..settings };
-    drive_typed(
+    drive(
         &mut [(Node::Coordinator, machine)],
         bus,
         settings,
@@ -119,7 +101,7 @@ pub fn coordinate_typed(
 fn rules(world: &lamma_world::World) -> Rules {
     let idle = idle(&world.settings)
         .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
-    let drain_factor = lamma_world::internal::drain_factor(&world.settings);
+    let drain_factor = lamma_world::drain_factor(&world.settings);
     Rules { time_unit: time_unit(&world.settings), drain_factor, idle, ..Rules::default() }
 }
 
@@ -132,7 +114,7 @@ fn models(spec: &RunSpec, folder: &Path, timeout: Duration) -> Result<Models, Fa
     let make = move || {
         let mut model = language_model(&lm, seed)?;
         if let Some(temperature) = temperature {
-            model.adjust(lamma_lm::internal::Setting::Temperature(temperature));
+            model.adjust(lamma_lm::Setting::Temperature(temperature));
         }
         if let Some(account) = &account {
             model = account.of(model);

@@ -7,14 +7,14 @@ use std::path::Path;
 use lamma_bus::iceoryx::{Space, address_space_limit, spare_by_address_space, team_by_open_files};
 use lamma_bus::process::raise_open_files_limit;
 use lamma_pddl::Name;
-use lamma_pddl::internal::released::is_monitor_fact;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
-use lamma_protocol::internal::{AddedRobot, is_channel};
-use lamma_simulator::Arbiter;
-use lamma_simulator::internal::{EditError, apply_edits, slots};
+use lamma_protocol::is_channel;
+use lamma_protocol::message::AddedRobot;
+use lamma_simulator::{Arbiter, EditError, apply_edits, slots};
 
 use super::folder::{TeamDir, replace_file, write_spec};
 use super::robots::write_roster;
+use super::stored::is_usable;
 use crate::Transport;
 use crate::error::Failure;
 use crate::run::spec::stored_world::{self, Contents, origin};
@@ -105,7 +105,7 @@ pub(super) fn adopt_world(
     let mut kept = Kept::open(&spec, folder, "simulator")?;
     let mut old = None;
     if has_run || !kept.records.is_empty() {
-        // Earlier versions, which kept no copy, knew no wall clock either.
+        // A team that has kept no copy of its world has not followed the wall clock either.
         let new = arbiter(&before, stored.is_some())?;
         let initial = new.state().clone();
         let replayed = new.replay(kept.lines()).map_err(|error| {
@@ -161,13 +161,6 @@ fn write_domains(folder: &Path, task: &TeamTask, robots: &BTreeMap<u16, TeamAgen
     File::open(folder)
         .and_then(|it| Ok(rustix::fs::syncfs(it)?))
         .map_err(|e| Failure::io("write", folder, &e))
-}
-
-/// Whether a robot's domain is there, and has no constraints compiled into it as release adcfa98 wrote them.
-fn is_usable(domain: &Path) -> bool {
-    let is_compiled =
-        |text: String| text.split([' ', '(', ')', '\n']).any(|word| is_monitor_fact(&Name::new(word)));
-    fs::read_to_string(domain).is_ok_and(|text| !is_compiled(text))
 }
 
 /// The slots that added robots have used, which newly declared robots must not get. One keeps a name only if the edited

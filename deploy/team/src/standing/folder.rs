@@ -9,7 +9,7 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::shell_word;
 use serde::{Deserialize, Serialize};
 
 use crate::Transport;
@@ -185,7 +185,7 @@ impl TeamDir {
         &self.0
     }
 
-    /// Closes the folder to other users, which a copy or a team of an earlier release may not be. A team that has work
+    /// Closes the folder to other users, which a copy may not be. A team that has work
     /// to do starts even if this fails.
     pub fn make_private(&self) {
         if let Err(failure) = close_to_others(&self.0) {

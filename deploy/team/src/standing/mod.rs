@@ -27,37 +27,29 @@ mod resume;
 mod robots;
 mod rotation;
 mod server;
+mod stored;
 mod supervisor;
 mod wire;
 
-pub use client::{Client, ClientError};
+pub use crate::team::seating::{advice as seating_advice, automatic_workers};
+pub use arguments::{Arguments, request_types};
+pub use client::{Client, ClientError, may_wait_for_model};
 pub use coordinator::coordinate;
-#[doc(hidden)]
-pub use coordinator::coordinate_typed;
-pub use folder::TeamDir;
-pub use lamma_coordinator::standing::{
+pub use folder::{HttpSettings, Hub, TeamDir, TlsFiles, replace_file_with_mode};
+pub use http::{http_settings, keep_http_settings};
+pub use hub::{hub, keep_hosts, transport};
+pub use lamma_standing::{
     Alarm, AlarmCause, Answer, Event, EventKind, HoldState, Metrics, MissionStatus, Objective, Overload,
     Pause, Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, Shares, State, Stay,
     Submission, Times,
 };
-pub use supervisor::{start, supervise};
+pub use permissions::recall_permissions;
+pub use present::{PresentWorld, write_present_world};
+pub use resume::amendment::{Amendment, amend, unchangeable};
+pub use resume::{Likeness, Resumption, has_real_robots_of, likeness, missions_left, prepare};
+#[cfg(feature = "zenoh")]
+pub use supervisor::coordinate_by_hand;
+pub use supervisor::start;
+pub use supervisor::supervise;
 pub use wire::fresh_id;
-
-/// What lamma's crates share among themselves. It is no interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::arguments::{Arguments, request_types};
-    pub use super::client::may_wait_for_model;
-    pub use super::folder::{HttpSettings, Hub, TlsFiles, replace_file_with_mode};
-    pub use super::http::{http_settings, keep_http_settings};
-    pub use super::hub::{hub, keep_hosts, transport};
-    pub use super::permissions::recall_permissions;
-    pub use super::present::{PresentWorld, write_present_world};
-    pub use super::resume::amendment::{Amendment, amend, unchangeable};
-    pub use super::resume::{Likeness, Resumption, has_real_robots_of, likeness, missions_left, prepare};
-    #[cfg(feature = "zenoh")]
-    pub use super::supervisor::coordinate_by_hand;
-    pub use super::supervisor::supervise_beside;
-    pub use super::wire::{MAX_LINE, fresh_rule_id, request_of};
-    pub use crate::team::seating::{advice as seating_advice, automatic_workers};
-}
+pub use wire::{MAX_LINE, fresh_rule_id, request_of};

@@ -6,8 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
-use lamma_lm::LanguageModel;
-use lamma_lm::internal::{Event, Setting, Verdict};
+use lamma_lm::{Event, LanguageModel, Setting, Verdict};
 
 use crate::error::Failure;
 use crate::run::spec::LmSpec;

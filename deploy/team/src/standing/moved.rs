@@ -58,7 +58,7 @@ impl Move {
         self.shifted(path).filter(|_| self.whole_site || !path.exists()).unwrap_or_else(|| path.into())
     }
 
-    pub fn spec(&self, spec: &RunSpec) -> Result<RunSpec, Failure> {
+    pub(crate) fn spec(&self, spec: &RunSpec) -> Result<RunSpec, Failure> {
         let mut json = serde_json::to_value(spec).map_err(Failure::fault)?;
         for key in PATHS {
             json.pointer_mut(key).into_iter().for_each(|value| self.rewrite(value));

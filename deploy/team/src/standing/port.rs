@@ -10,12 +10,9 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::disk::free_bytes;
 use lamma_bus::driver::Port;
-use lamma_coordinator::Team;
-use lamma_coordinator::standing::internal;
-use lamma_coordinator::standing::{
-    MissionStatus, Notice, Rejection, Request, Standing, StandingDone, Submission, Ticket,
-};
+use lamma_planning::team::Team;
 use lamma_protocol::Node;
+use lamma_standing::{MissionStatus, Notice, Rejection, Request, Standing, StandingDone, Submission, Ticket};
 use tokio::sync::{mpsc, oneshot};
 use tracing::Span;
 
@@ -64,7 +61,7 @@ impl ControlPort {
     pub fn open(team: TeamDir, machine: &Standing, present: Present) -> io::Result<ControlPort> {
         let waker = Arc::new(OnceLock::new());
         let open = machine.missions().filter(|m| !m.state.is_final()).map(|mission| &mission.submission.id);
-        let bulletin = SharedBulletin::new(internal::status(machine), Instant::now());
+        let bulletin = SharedBulletin::new(machine.status(), Instant::now());
         Ok(ControlPort {
             present,
             roster: Roster::new(),
@@ -87,17 +84,17 @@ impl ControlPort {
     }
 
     fn follow_objects(&mut self, machine: &Standing) {
-        let Some(team) = internal::team(machine) else { return };
+        let Some(team) = machine.team() else { return };
         let mut present = self.present.lock().unwrap_or_else(PoisonError::into_inner);
         if std::ptr::eq(present.as_ptr(), Arc::as_ptr(team)) {
             return;
         }
         *present = Arc::downgrade(team);
-        let revision = Some(internal::roster_revision(machine));
+        let revision = Some(machine.roster_revision());
         if std::mem::replace(&mut self.roster_revision, revision) == revision {
             return;
         }
-        let agents = internal::robots(machine);
+        let agents = machine.robots();
         let named = agents.iter().map(|agent| (agent.0, team.members[agent.index()].name.as_str()));
         if named.ne(self.roster.iter().map(|(slot, name)| (*slot, name.as_str()))) {
             let roster = robots::roster_of(team, &agents);
@@ -196,10 +193,10 @@ impl ControlPort {
     fn follow_load(&mut self, machine: &Standing, is_outdated: bool) {
         let now = Instant::now();
         if is_outdated || self.bulletin.lock().is_old(now) {
-            let status = internal::status(machine);
+            let status = machine.status();
             self.bulletin.lock().renew(status, now);
         }
-        let overload = internal::overload(machine).or_else(|| self.bulletin.lock().overload(now));
+        let overload = machine.overload().or_else(|| self.bulletin.lock().overload(now));
         let was_overloaded = std::mem::replace(&mut self.is_overloaded, overload.is_some());
         if let Some(overload) = overload.filter(|_| !was_overloaded) {
             tracing::warn!("the team is overloaded: {}", overload.reason);
@@ -259,7 +256,7 @@ impl Port<Standing> for ControlPort {
         self.follow_objects(machine);
         if Instant::now() >= self.next_storage_poll {
             self.next_storage_poll = Instant::now() + STORAGE_POLL;
-            internal::set_storage_fault(machine, self.storage_fault());
+            machine.set_storage_fault(self.storage_fault());
         }
         let mut has_other_team = false;
         while let Some(notice) = machine.poll_notice() {

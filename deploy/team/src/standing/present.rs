@@ -5,15 +5,14 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lamma_coordinator::result::ActionResult;
 use lamma_pddl::ast::{Condition, Decimal, Init, Problem, TypedName};
-use lamma_pddl::internal::{Constraint, Phase, Tracked, without_constraints};
-use lamma_pddl::{Name, Source, TimedLiteral, Timing};
+use lamma_pddl::{Constraint, Name, Phase, Source, TimedLiteral, Timing, Tracked, without_constraints};
 use lamma_planner::WorldState;
 use lamma_planner::interpreter::Interpreter;
-use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output, Payload};
-use lamma_protocol::{Act, Frame, Machine, Status};
-use lamma_simulator::internal::{after_open_steps, fits_description};
+use lamma_planning::mission::result::ActionResult;
+use lamma_protocol::message::ObjectChanges;
+use lamma_protocol::{Act, Frame, Machine, Message, MonitorRecord, Output, Status};
+use lamma_simulator::{after_open_steps, fits_description};
 use lamma_world::World;
 
 use super::edits::arbiter;
@@ -148,9 +147,9 @@ fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Replayed, Failure> {
     let (state, constraints) = after_open_steps(&arbiter).map_err(Failure::fault)?;
     let mut present =
         Replayed { state, constraints, status: Status::default(), changes: ObjectChanges::default() };
-    while let Some(output) = arbiter.poll_typed() {
+    while let Some(output) = arbiter.poll_output() {
         match output {
-            Output::Publish(_, Payload::FactTable { objects, .. }) => present.changes = objects,
+            Output::Publish(_, Message::FactTable { objects, .. }) => present.changes = objects,
             Output::PublishFrame(words) => {
                 present.status =
                     Frame::new(&words).map_err(Failure::fault)?.checked_status().map_err(Failure::fault)?

@@ -4,9 +4,8 @@ pub(super) mod amendment;
 
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::internal::Tidy;
-use lamma_coordinator::standing::internal::{open_missions, standstill_record};
-use lamma_coordinator::standing::{MAX_FINISHED, MissionStatus};
+use lamma_machine::machine::Tidy;
+use lamma_standing::{MAX_FINISHED, MissionStatus, open_missions, standstill_record};
 use serde_json::{Value, json};
 
 use super::edits::adopt_world;
@@ -157,8 +156,8 @@ pub fn likeness(team: &TeamDir, asked: &RunSpec) -> Result<Likeness, Failure> {
     let own = spec_here(team)?;
     let mut asked = asked.clone();
     // A team of a release without tidying is still the one that the same command asks for.
-    if (own.options.tidy, asked.options.tidy) == (Tidy::Off, Tidy::Default) {
-        asked.options.tidy = Tidy::Off;
+    if (own.options.coordinator.tidy, asked.options.coordinator.tidy) == (Tidy::Off, Tidy::Default) {
+        asked.options.coordinator.tidy = Tidy::Off;
     }
     let (kept, wanted) = (settings(&own), settings(&asked));
     Ok(match (&own.source, &asked.source) {
@@ -189,9 +188,7 @@ fn settings(spec: &RunSpec) -> Value {
     let mut spec = RunSpec { id: String::new(), back_ms: None, ..spec.clone() };
     spec.lm.account = None;
     spec.options.robot_slots = None;
-    spec.options.choice_ms = None;
-    spec.options.steps_continue = true;
-    spec.options.sequences_step_faults = true;
+    spec.options.coordinator.choice_ms = None;
     if let WorldSource::Pddl(files) = &mut spec.source {
         files.agents.clear();
         files.task = None;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lamma_coordinator::Team;
+use lamma_planning::team::Team;
 use lamma_protocol::AgentId;
 
 use super::folder::{replace_file, write_spec};

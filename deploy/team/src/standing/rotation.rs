@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::{fs, io};
 
-use lamma_coordinator::standing::MissionStatus;
-use lamma_protocol::internal::{Entry, RawLine};
-use lamma_protocol::record::Change;
+use lamma_protocol::record::{Change, Entry, RawLine};
+use lamma_standing::MissionStatus;
 
 use crate::record::{FILE, LogReader, line_text, rotated_file};
 
@@ -94,7 +93,6 @@ impl Summary {
             // Every kind is named, so that a new one is not forgotten here.
             Entry::Arrived { .. }
             | Entry::Awarded(_)
-            | Entry::Custom(_)
             | Entry::Deviation { .. }
             | Entry::Detected { .. }
             | Entry::Died { .. }
@@ -197,7 +195,7 @@ mod tests {
             json!({"kind": "belief", "time": 2, "added": ["(at c)"], "deleted": ["(at a)"], "unknown": [], "known": ["(at a)"]}),
             json!({"kind": "observed", "source": "operator", "deleted": ["(gone)"]}),
         ] {
-            pen.write_typed("test", &Entry::from_json(&line).unwrap());
+            pen.write("test", &Entry::from_json(&line).unwrap());
         }
         (0..2).for_each(|_| assert!(rotate(folder.path(), 0).unwrap().is_some()));
         let text = fs::read_to_string(folder.path().join(FILE)).unwrap();
@@ -223,10 +221,10 @@ mod tests {
             json!({"kind": "started", "role": "robot", "name": "r9", "pid": 1}),
             json!({"kind": "removed", "name": "r9"}),
         ] {
-            pen.write_typed("test", &Entry::from_json(&line).unwrap());
+            pen.write("test", &Entry::from_json(&line).unwrap());
         }
         (0..KEPT + 2).for_each(|_| assert!(rotate(folder.path(), 0).unwrap().is_some()));
-        pen.write_typed("test", &Entry::Note { text: "afterwards".into() });
+        pen.write("test", &Entry::Note { text: "afterwards".into() });
         let text = fs::read_to_string(folder.path().join(FILE)).unwrap();
         let expected = ["begin", "open", "closed", r#"["(new)"]"#, "afterwards"];
         assert_eq!(text.lines().count(), expected.len(), "{text}");

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::standing::{Rejection, Request};
+use lamma_standing::{Rejection, Request};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::{Semaphore, mpsc, oneshot};
@@ -148,7 +148,7 @@ mod tests {
     use std::io::{BufRead, Write};
     use std::os::unix::net;
 
-    use lamma_coordinator::standing::Answer;
+    use lamma_standing::Answer;
 
     use super::*;
 
@@ -156,8 +156,7 @@ mod tests {
     fn status_answers_while_the_coordinator_takes_no_request_and_says_what_to_do() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("control.sock");
-        let mut status = Answer::default();
-        status.paused = true;
+        let status = Answer { paused: true, ..Answer::default() };
         let bulletin = SharedBulletin::new(status, Instant::now());
         let mut calls = serve(net::UnixListener::bind(&path).unwrap(), Arc::default(), bulletin).unwrap();
 

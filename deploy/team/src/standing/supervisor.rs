@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::standing::{Answer, Request, RobotState};
+use lamma_standing::{Answer, Request, RobotState};
 
 use super::client::{Client, ClientError, RETRY};
 use super::folder::TeamDir;
@@ -34,17 +34,9 @@ const RECORD_BYTES: u64 = 8 << 20;
 const LEAST_START_LIMIT: Duration = Duration::from_secs(180);
 
 /// Runs the team from this process until it is taken down or the process is interrupted. Changes the current
-/// directory to the one in which the team was created.
-pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
-    supervise_beside(team, || Ok(()))
-}
-
-/// As [`supervise`], beside a service such as the HTTP server, which is started before the team's processes and dropped
-/// before the team counts as down.
-pub fn supervise_beside<S>(
-    team: &TeamDir,
-    service: impl FnOnce() -> Result<S, Failure>,
-) -> Result<(), Failure> {
+/// directory to the one in which the team was created. The `service`, such as the HTTP server, is started before the
+/// team's processes and dropped before the team counts as down.
+pub fn supervise<S>(team: &TeamDir, service: impl FnOnce() -> Result<S, Failure>) -> Result<(), Failure> {
     let _lock = team.lock()?;
     for note in prepare_locked(team, Resumption::default())? {
         tracing::info!("{note}");
@@ -86,7 +78,7 @@ pub fn coordinate_by_hand(team: &TeamDir, member: &Member, lost_after: Duration)
     let chronicle = Chronicle::begin(&spec, &spec.world()?, member.bus.name(), team.path());
     let (own_team, own_spec) = (team.clone(), spec.clone());
     let host = RemoteHost::beside(member, lost_after, &spec, kept.journal.start(), move |bus, settings| {
-        super::coordinator::coordinate_typed(own_team, &own_spec, kept, bus, settings)
+        super::coordinator::coordinate(own_team, &own_spec, kept, bus, settings)
     })?;
     if spec.channels().next().is_some() {
         start_equipment(member.clone())?;

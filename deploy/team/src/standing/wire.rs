@@ -3,7 +3,7 @@
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, SystemTime};
 
-use lamma_coordinator::standing::{Answer, Rejection, Request};
+use lamma_standing::{Answer, Rejection, Request};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, from_value, json};
 
@@ -95,7 +95,7 @@ pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> 
     if let Some(number) = fields.get_mut("answer").filter(|answer| answer.is_number()) {
         *number = number.to_string().into();
     }
-    // Without `robots` or `now`, `pause` and `resume` are the released requests for the whole team.
+    // Without `robots` or `now`, `pause` and `resume` are the requests for the whole team.
     let has = |key: &str| fields.contains_key(key);
     let request = match fields.get("type").and_then(Value::as_str) {
         Some("pause" | "resume") if fields.get("robots").is_some_and(|robots| *robots == json!([])) => {

@@ -92,7 +92,7 @@ impl Comebacks {
     }
 
     /// A process was started again.
-    pub fn lives(&mut self, name: &str, pid: u32) {
+    pub(crate) fn lives(&mut self, name: &str, pid: u32) {
         if let Some(process) = self.processes.get_mut(name) {
             process.pid = pid;
         }
@@ -112,7 +112,7 @@ impl Comebacks {
     }
 
     /// The processes with their names, and whether they are started again.
-    pub fn living(&self) -> impl Iterator<Item = (&str, u32, bool)> {
+    pub(crate) fn living(&self) -> impl Iterator<Item = (&str, u32, bool)> {
         let living = self.processes.iter().filter(|(_, process)| process.due.is_none());
         living.map(|(name, process)| (name.as_str(), process.pid, process.after.is_some()))
     }

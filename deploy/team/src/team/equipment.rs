@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use lamma_bus::internal::Settings;
+use lamma_bus::driver::Settings;
 use lamma_protocol::Revision;
 
 use super::join::{Member, join};
@@ -29,7 +29,7 @@ impl EquipmentChannel {
             let drive = move || {
                 let mut bus = join(&member, &spec, channel.node())?;
                 let team = spec.source.names().into_iter().map(String::from).collect();
-                let sink = spec.pen(&member.run_dir).map(|pen| pen.sink_typed(start, 0, team));
+                let sink = spec.pen(&member.run_dir).map(|pen| pen.sink(start, 0, team));
                 let settings = Settings { start, sink, incarnation, number, ..Settings::default() };
                 channel.drive(bus.as_mut(), settings).map_err(Failure::fault)
             };

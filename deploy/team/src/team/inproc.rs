@@ -7,14 +7,12 @@ use std::thread::JoinHandle;
 use std::time::Instant;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{DriverError, End, Stop, drive_typed};
+use lamma_bus::driver::{DriverError, End, Settings, Stop, drive};
 use lamma_bus::inproc::{Hub, Inproc};
-use lamma_bus::internal::Settings;
-use lamma_protocol::internal::{EQUIPMENT, is_channel};
-use lamma_protocol::{Machine, Node};
+use lamma_protocol::{EQUIPMENT, Machine, Node, is_channel};
 
 use crate::error::Failure;
-use crate::executor::{EquipmentChannel, drive_robots_typed};
+use crate::executor::{EquipmentChannel, drive_robots};
 use crate::record::{Pen, ProcessRecord};
 use crate::run::artefacts::Usage;
 use crate::run::spec::RunSpec;
@@ -61,7 +59,7 @@ impl InprocHost {
             let planner = planner_of(spec, folder, name)?;
             let (mut bus, executors, folder) = (endpoint(node)?, executors.clone(), folder.to_path_buf());
             host.spawn(node, name, move |settings| {
-                drive_robots_typed(robots, &executors, &folder, bus.as_mut(), settings, planner)
+                drive_robots(robots, &executors, &folder, bus.as_mut(), settings, planner)
             })?;
         }
         let robots = host.records.len();
@@ -90,20 +88,20 @@ impl InprocHost {
         let Parts { machine, workers } = parts;
         let folder = folder.to_path_buf();
         self.spawn(node, name, move |settings| {
-            let end = drive_typed(&mut [(bus.node(), machine)], bus.as_mut(), settings, workers, None)?;
+            let end = drive(&mut [(bus.node(), machine)], bus.as_mut(), settings, workers, None)?;
             Usage::write(&folder, bus.as_ref());
             Ok(end)
         })
     }
 
-    fn spawn<Done: 'static>(
+    fn spawn(
         &mut self,
         node: Node,
         name: &str,
-        work: impl FnOnce(Settings<'static, Done>) -> Result<End, DriverError> + Send + 'static,
+        work: impl FnOnce(Settings<'static>) -> Result<End, DriverError> + Send + 'static,
     ) -> Result<(), Failure> {
         let start = Instant::now();
-        let sink = self.pen.clone().map(|pen| pen.sink_typed(start, 0, self.team.clone()));
+        let sink = self.pen.clone().map(|pen| pen.sink(start, 0, self.team.clone()));
         let settings = Settings { start, stop: self.stop.clone(), sink, ..Settings::default() };
         let thread = std::thread::Builder::new()
             .name(name.to_string())

@@ -4,9 +4,9 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use lamma_bus::journal::internal::replaced_records;
-use lamma_protocol::internal::shell_word;
+use lamma_bus::journal::replaced_records;
 use lamma_protocol::journal::{self, Damage};
+use lamma_protocol::shell_word;
 
 use crate::error::Failure;
 
@@ -46,7 +46,7 @@ impl JournalFile<'_> {
         self.folder.join(format!("{}.count", self.of))
     }
 
-    pub fn open_count(&self) -> Result<File, Failure> {
+    pub(crate) fn open_count(&self) -> Result<File, Failure> {
         let path = self.count_path();
         let opened = OpenOptions::new().create(true).write(true).truncate(false).open(&path);
         opened.map_err(|error| Failure::io("write", &path, &error))
@@ -75,7 +75,7 @@ impl JournalFile<'_> {
         let kept =
             contents.as_ref().map_or(0, |contents| replaced_records(&bytes) + contents.records.len() as u64);
         let lost = |what: String| Ok(Integrity::Lost { usable, what });
-        // Without a count, as earlier versions left a team, only the archive shows that it has worked.
+        // Without a count, only the archive shows that it has worked.
         let archive = fs::read_dir(self.folder.join("missions"));
         let has_worked = archive.is_ok_and(|mut files| contents.is_none() || files.next().is_some());
         // After a power failure the count may lag far, so it does not justify cutting more than one line.
@@ -125,7 +125,7 @@ impl JournalFile<'_> {
         self.reset_count()
     }
 
-    pub fn reset_count(&self) -> Result<(), Failure> {
+    pub(crate) fn reset_count(&self) -> Result<(), Failure> {
         let path = self.count_path();
         fs::write(&path, "0\n").map_err(|error| Failure::io("write", &path, &error))
     }

@@ -89,7 +89,7 @@ pub fn join(args: &Member, spec: &RunSpec, node: Node) -> Result<Box<dyn Bus>, F
 }
 
 /// Puts the faults of the spec in front of a bus that is used in another thread of this process.
-pub fn behind_faults<B: Bus + Send + 'static>(
+pub(crate) fn behind_faults<B: Bus + Send + 'static>(
     bus: B,
     spec: &RunSpec,
     folder: &Path,

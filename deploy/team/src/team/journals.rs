@@ -4,7 +4,6 @@ use std::path::Path;
 use std::time::Duration;
 
 use lamma_bus::journal::Journal;
-use lamma_bus::journal::internal::{compacting, with_count};
 use lamma_protocol::Tick;
 
 use crate::error::Failure;
@@ -33,18 +32,18 @@ impl Kept {
         if !is_standing(folder) {
             let (journal, records) = Journal::open(&file.path(), of, longest).map_err(Failure::fault)?;
             // The simulator's journal is kept in full, since the event log is completed from it.
-            let journal = if of == "coordinator" { compacting(journal) } else { journal };
+            let journal = if of == "coordinator" { journal.compacting() } else { journal };
             return Ok(Kept { journal, records });
         }
         if let Integrity::Lost { what, .. } = file.examine()? {
             return Err(file.refusal(&what));
         }
         let (journal, records) = Journal::open_durable(&file.path(), of).map_err(Failure::fault)?;
-        Ok(Kept { journal: with_count(journal, file.open_count()?), records })
+        Ok(Kept { journal: journal.with_count(file.open_count()?), records })
     }
 
     /// The records as they were written.
-    pub fn lines(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn lines(&self) -> impl Iterator<Item = &str> {
         self.records.iter().map(String::as_str)
     }
 

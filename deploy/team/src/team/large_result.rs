@@ -4,9 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use lamma_protocol::codec::MAX_MESSAGE_BYTES;
-use lamma_protocol::internal::{Input, Output, Payload, released_methods};
 use lamma_protocol::message::Outcome;
-use lamma_protocol::{Machine, Tick};
+use lamma_protocol::{Input, Machine, Message, Output, Tick};
 
 use crate::error::Failure;
 
@@ -53,16 +52,13 @@ impl<M> AnyResult<M> {
 impl<M: Machine> Machine for AnyResult<M> {
     type Job = M::Job;
     type Done = M::Done;
-
-    released_methods!();
-
-    fn handle_typed(&mut self, now: Tick, input: Input<'_, M::Done>) {
-        self.machine.handle_typed(now, input);
+    fn handle(&mut self, now: Tick, input: Input<'_, M::Done>) {
+        self.machine.handle(now, input);
     }
 
-    fn poll_typed(&mut self) -> Option<Output<M::Job>> {
-        let mut output = self.machine.poll_typed()?;
-        if let Output::Publish(_, Payload::Outcome(outcome)) = &mut output {
+    fn poll_output(&mut self) -> Option<Output<M::Job>> {
+        let mut output = self.machine.poll_output()?;
+        if let Output::Publish(_, Message::Outcome(outcome)) = &mut output {
             self.shorten(outcome);
         }
         Some(output)

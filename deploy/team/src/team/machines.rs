@@ -11,24 +11,27 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
-use lamma_coordinator::decompose::{
-    Instruction, given, interpret, interpret_in_household, score_goal, write,
-};
-use lamma_coordinator::house::{team, travel};
-use lamma_coordinator::internal::{Interpreted, known_facts};
-use lamma_coordinator::shorten::household_limits;
-use lamma_coordinator::written::{NotWritten, WriteInput};
-use lamma_coordinator::{
-    AllocationRule, Author, Coordinator, CoordinatorConfig, Mission, Objective, Responsive, ScoreGoal, Steps,
-    Team, Understanding, Understood, Work, WorkDone,
-};
 use lamma_domains::world::WorldSetup;
-use lamma_lm::internal::Setting;
-use lamma_lm::{LanguageModel, Script};
+use lamma_lm::{LanguageModel, Script, Setting};
+use lamma_machine::baselines::written::{NotWritten, WriteInput};
+use lamma_machine::household::decompose::{given, interpret_in_household, score_goal, write};
+use lamma_machine::household::team::{household_limits, team, travel};
+use lamma_machine::language::author::Author;
+use lamma_machine::language::interpreted::Interpreted;
+use lamma_machine::language::known::known_facts;
+use lamma_machine::language::world::interpret;
+use lamma_machine::machine::work::{Done, Work};
+use lamma_machine::machine::{Coordinator, CoordinatorConfig, Objective};
 use lamma_pddl::ast::{Domain, GroundAtom, Metric};
 use lamma_pddl::multi_agent::{Part, TeamTask};
 use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
 use lamma_planner::MakespanLimits;
+use lamma_planning::mission::instruction::Instruction;
+use lamma_planning::mission::method::Steps;
+use lamma_planning::mission::understand::{MissionSpec, ScoreGoal, Understood};
+use lamma_planning::mission::{Mission, Subjects};
+use lamma_planning::plan::allocation::AllocationRule;
+use lamma_planning::team::Team;
 use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Node};
 use lamma_robot::{Bidder, Robot, RobotConfig, RobotDone, RobotJob};
@@ -36,9 +39,9 @@ use lamma_simulator::{AgentSpec, Arbiter, ArbiterError, WorldConfig, WorldOption
 use lamma_world::parse_goal;
 
 use crate::error::Failure;
-use crate::fault::internal::failure_rates;
+use crate::fault::grammar::Fault;
 use crate::inject::arrivals::Arrivals;
-use crate::inject::clock::has_timed_events;
+use crate::inject::clock::Clock;
 use crate::inject::model::broken_model;
 use crate::inject::sequencer::{self, Sequencer};
 use crate::own_methods::{allocator, with_own_planners};
@@ -47,12 +50,10 @@ use crate::record::completion::LoggedTail;
 use crate::record::{PlanningLog, recorded};
 use crate::run::account::accounted;
 use crate::run::artefacts::write_mission;
+use crate::run::given_plan;
 use crate::run::reading::{at_start, read_back_of_goal};
-use crate::run::spec::Allocator;
-use crate::run::spec::{EXPANSIONS, LmSpec, RunSpec, domain_file};
-use crate::run::world::Privacy;
-use crate::run::world::{AgentFiles, Task, World, WorldSource};
-use crate::run::{events, given_plan};
+use crate::run::spec::{Allocator, EXPANSIONS, LmSpec, RunSpec, domain_file};
+use crate::run::world::{AgentFiles, Privacy, Task, World, WorldSource};
 use crate::team::journals::{Kept, is_standing};
 use crate::team::options::{with_wall_clock, world_options};
 
@@ -96,20 +97,19 @@ pub fn robot_parts(
         expansions: EXPANSIONS,
         share,
     });
-    let machine = machine.repeating_after(spec.options.repeat_ms.unwrap_or(0));
+    let machine = machine.repeating_after(spec.options.coordinator.repeat_ms.unwrap_or(0));
     // Executability counts the steps that the arbiter refuses, so a baseline's written steps have to get there.
     let machine = machine.checking_steps(spec.method.steps == Steps::Planned);
     Ok(Parts { machine, workers: vec![planner_of(spec, folder, name)?] })
 }
 
 /// What plans in the process whose first robot is `first`: the user's planners, or else [`planner`].
-#[doc(hidden)]
 pub fn planner_of(
     spec: &RunSpec,
     folder: &Path,
     first: &str,
 ) -> Result<Worker<RobotJob, RobotDone>, Failure> {
-    with_own_planners(planner(), &spec.options.own_methods, spec.time_limit_ms, folder, first)
+    with_own_planners(planner(), &spec.options.coordinator.own_methods, spec.time_limit_ms, folder, first)
 }
 
 /// The worker that answers a robot's calls for bids with the built-in planner, and measures how long each takes.
@@ -156,18 +156,20 @@ pub fn arbiter_parts(
     kept: Option<&Kept>,
 ) -> Result<Parts<Sequencer, (), ()>, Failure> {
     let mut config = match world {
-        World::Household(world) => household_world(spec, world)?,
+        World::Household(world) => household_world(spec, world),
         World::Team(task) => task_world(spec, task)?,
     };
-    let timed = sequencer::configure(spec, world, &mut config)?;
+    let clock = Clock::of(spec, folder)?;
+    let timed = sequencer::configure(spec, &clock, world, &mut config)?;
 
     let options = with_wall_clock(world_options(spec, world, is_standing(folder))?, spec)?;
     let arbiter = match kept {
         Some(kept) => restored_arbiter(spec, folder, kept, config, options),
         None => Arbiter::with_options(config, options),
     };
-    let arbiter = arbiter.map_err(Failure::fault)?.repeating_after(spec.options.repeat_ms.unwrap_or(0));
-    let machine = Sequencer::of_run(arbiter.with_batched_frames(), timed, spec, folder)?;
+    let arbiter =
+        arbiter.map_err(Failure::fault)?.repeating_after(spec.options.coordinator.repeat_ms.unwrap_or(0));
+    let machine = Sequencer::new(arbiter.with_batched_frames(), timed, spec, &clock, folder)?;
     Ok(Parts { machine, workers: Vec::new() })
 }
 
@@ -196,27 +198,25 @@ fn restored_arbiter(
         entries = Arbiter::with_options(config, options)?.whole_log(kept.lines())?;
     }
     let missing = tail.missing(entries).into_iter().map(|(at, entry)| (at, Node::Simulator, entry));
-    pen.sink_typed(kept.journal.start(), 0, Vec::new())(&Vec::from_iter(missing));
+    pen.sink(kept.journal.start(), 0, Vec::new())(&Vec::from_iter(missing));
     Ok(arbiter)
 }
 
-fn household_world(spec: &RunSpec, world: &WorldSetup) -> Result<WorldConfig, Failure> {
-    let mut script = spec.events.clone();
-    script.extend(events::random(world, spec.random_events, spec.seed));
+fn household_world(spec: &RunSpec, world: &WorldSetup) -> WorldConfig {
     let agents = world.members.iter().map(|m| AgentSpec {
         name: Name::new(&m.name),
         skills: m.domain.actions.iter().map(|a| a.name.clone()).collect(),
     });
-    Ok(WorldConfig {
+    WorldConfig {
         domain: world.domain.clone(),
         objects: world.objects.clone(),
         init: world.init.clone(),
         agents: agents.collect(),
         on_lost: world.on_lost.clone(),
         step_ms: spec.step_ms,
-        events: events::resolve(&script, world)?,
+        events: Vec::new(),
         travel: travel(world).map(Arc::new),
-    })
+    }
 }
 
 pub(crate) fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig, Failure> {
@@ -260,16 +260,16 @@ fn briefing(
             };
             let given = match &household.task {
                 Task::Goal(entries) => Some(given(setup, entries).map_err(Failure::bad_input)?),
-                Task::Condition(goal) => Some(Understanding::of_parts_in(
+                Task::Condition(goal) => Some(MissionSpec::of_parts(
                     &parse_goal(goal, &setup.domain, &setup.objects)?,
-                    &setup.domain,
+                    &Subjects::of(&setup.domain),
                 )),
                 Task::Instruction { .. } => None,
             };
             let score = household.score.as_ref().map(|entries| score_goal(setup, entries));
             let judged_by =
                 spec.options.judged_by.as_ref().map(|goal| parse_goal(goal, &setup.domain, &setup.objects));
-            let judged_by = judged_by.transpose()?.map(|goal| Understanding::of_goal(&goal).goal);
+            let judged_by = judged_by.transpose()?.map(|goal| MissionSpec::of_goal(&goal).goal);
             Ok(Briefing {
                 team: team(setup),
                 mission: Mission::Divide(given),
@@ -285,7 +285,8 @@ fn briefing(
             };
             if files.world.is_some() {
                 let given = spec.instruction().is_none().then(|| {
-                    spec.source.with_preferences(Understanding::of_parts_in(&task.goal, &task.domain))
+                    spec.source
+                        .with_preferences(MissionSpec::of_parts(&task.goal, &Subjects::of(&task.domain)))
                 });
                 return Ok(Briefing {
                     team: Team::of_world(task),
@@ -296,7 +297,8 @@ fn briefing(
                 });
             }
             let names: Vec<Name> = task.agents.iter().map(|agent| agent.name.clone()).collect();
-            let metric = task.metric.clone().filter(|_| spec.options.objective == Objective::Metric);
+            let metric =
+                task.metric.clone().filter(|_| spec.options.coordinator.objective == Objective::Metric);
             Ok(Briefing {
                 // A constraint may read a number that nothing else does.
                 team: if metric.is_some() || !spec.source.task_constraints()?.is_empty() {
@@ -305,7 +307,7 @@ fn briefing(
                     Team::of_task(task, &names)
                 },
                 metric,
-                mission: Mission::Joint(spec.source.with_preferences(Understanding::of_goal(&task.goal))),
+                mission: Mission::Joint(spec.source.with_preferences(MissionSpec::of_goal(&task.goal))),
                 score: None,
                 household: None,
             })
@@ -326,7 +328,7 @@ pub fn coordinator_parts(
     folder: &Path,
     kept: Option<&Kept>,
     world: impl FnOnce() -> Result<Arc<World>, Failure>,
-) -> Result<Parts<Responsive, Work, WorkDone>, Failure> {
+) -> Result<Parts<Coordinator, Work, Done>, Failure> {
     let Briefing { team, mission, score, metric, household } = briefing(spec, world)?;
     let given_plan = given_plan::of_run(spec)?;
     let mut arrivals = Vec::new();
@@ -334,7 +336,7 @@ pub fn coordinator_parts(
         write_mission(folder, given);
         arrivals = Arrivals::times(spec, given.subgoals.len())?;
     }
-    let choice_ms = spec.options.choice_ms.filter(|_| !is_standing(folder)).unwrap_or(0);
+    let choice_ms = spec.options.coordinator.choice_ms.filter(|_| !is_standing(folder)).unwrap_or(0);
     let config = CoordinatorConfig {
         team: Arc::new(team),
         mission,
@@ -346,8 +348,8 @@ pub fn coordinator_parts(
         },
         method: match spec.method.steps {
             // SMART-LLM divides and allocates in prompts of its own.
-            Steps::WrittenForAdvice if !lamma_lm::internal::has_earlier_baseline(&spec.lm.spec) => {
-                lamma_coordinator::Method { steps: Steps::Written, ..spec.method }
+            Steps::WrittenForAdvice if !lamma_lm::stored::has_plans_after_modules(&spec.lm.spec) => {
+                lamma_planning::mission::method::Method { steps: Steps::Written, ..spec.method }
             }
             _ => spec.method,
         },
@@ -362,24 +364,25 @@ pub fn coordinator_parts(
         Some(kept) => Coordinator::resume(config, kept.lines(), kept.now()),
         None => Coordinator::new(config),
     };
-    let mut options = spec.options.clone();
-    options.is_model_alone = spec.lm.alone && lamma_lm::internal::must_answer_fully(&spec.lm.spec);
-    options.is_sequenced = has_timed_events(spec, folder)?;
-    options.has_failure_rate = !failure_rates(&spec.inject).map_err(Failure::bad_input)?.is_empty();
+    let mut options = spec.options.coordinator.clone();
+    options.is_model_alone = spec.lm.alone && spec.lm.spec != "offline";
+    options.is_sequenced = Clock::of(spec, folder)?.has_timed_events()?;
+    options.has_failure_rate = spec.inject.iter().any(|fault| matches!(fault, Fault::Failures(_)));
     let machine = machine
         .map_err(Failure::fault)?
         .with_options(options)
         .with_metric(metric)
         .with_given_plan(given_plan);
-    let machine =
-        machine.with_allocator(allocator(&spec.options.own_methods, spec.seed)).with_arrivals(arrivals);
+    let machine = machine
+        .with_allocator(allocator(&spec.options.coordinator.own_methods, spec.seed))
+        .with_arrivals(arrivals);
     let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);
     let machine = machine.with_conduct(spec.conduct(household.as_deref())?, household.is_some());
-    let machine = Responsive(match spec.source {
+    let machine = match spec.source {
         // The agents of a factored task send their timing themselves.
         WorldSource::Factored(_) => machine,
         _ => machine.with_timing(spec.timing()?).with_constraints(spec.source.task_constraints()?),
-    });
+    };
     // A run without an instruction does not load a language model.
     let reading = match spec.instruction() {
         Some(instruction) => {
@@ -394,7 +397,7 @@ pub fn coordinator_parts(
         }
         None => None,
     };
-    let mut reader = Reader { reading, household, is_tidy: machine.0.tidies_after_instructions() };
+    let mut reader = Reader { reading, household, is_tidy: machine.tidies_after_instructions() };
     // A standing team plans many times a second, and keeps only its readings.
     let mut log = PlanningLog::of(spec, folder).filter(|_| !is_standing(folder));
     let folder = folder.to_path_buf();
@@ -480,14 +483,6 @@ impl Reading {
 const NO_INSTRUCTION: &str = "this run has no instruction";
 
 impl Author for Reader {
-    fn understand(&mut self, facts: BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Understood {
-        self.interpret(facts, None, cancel).into_understood()
-    }
-
-    fn understand_anew(&mut self, facts: BTreeSet<GroundAtom>, why: &str, cancel: &AtomicBool) -> Understood {
-        self.interpret(facts, Some(why), cancel).into_understood()
-    }
-
     fn interpret(
         &mut self,
         facts: BTreeSet<GroundAtom>,

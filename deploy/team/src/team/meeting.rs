@@ -75,7 +75,6 @@ impl Meeting {
     }
 
     /// Lets the processes wait at least so long for the router.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_join_limit(self, limit: Duration) -> Meeting {
         match (self, limit) {
@@ -144,15 +143,6 @@ impl Meeting {
             Meeting::Memory(_) => Vec::new(),
             #[cfg(feature = "zenoh")]
             Meeting::Router(..) => vec![("ZENOH_RUNTIME".into(), crate::team::join::RUNTIME.into())],
-        }
-    }
-
-    /// Frees what dead processes hold.
-    pub fn bury_the_dead(&self) {
-        match self {
-            Meeting::Memory(run) => run.bury_the_dead(),
-            #[cfg(feature = "zenoh")]
-            Meeting::Router(..) => {}
         }
     }
 

@@ -3,11 +3,10 @@
 pub mod comeback;
 mod equipment;
 pub mod host;
-pub mod inproc;
+pub(crate) mod inproc;
 pub(crate) mod integrity;
 pub mod join;
 pub mod journals;
-#[doc(hidden)]
 pub mod large_result;
 pub mod machines;
 pub mod meeting;

@@ -1,11 +1,10 @@
 //! What the arbiter is told of a run beside its world.
 
-use lamma_coordinator::house::reset_on_return;
+use lamma_machine::household::team::reset_on_return;
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::TeamTask;
-use lamma_simulator::WorldOptions;
-use lamma_simulator::internal::{Site, with_constraints, with_hidden, with_site, with_time_unit};
-use lamma_world::internal::time_unit;
+use lamma_simulator::{Site, WorldOptions};
+use lamma_world::time_unit;
 
 use crate::error::Failure;
 use crate::run::spec::RunSpec;
@@ -16,11 +15,11 @@ pub(crate) fn world_options(spec: &RunSpec, world: &World, standing: bool) -> Re
     let endpoints = spec.endpoints()?;
     let real = spec.agents().filter(|(_, name)| endpoints.contains_key(*name)).map(|(agent, _)| agent);
     let options = WorldOptions::default().with_timing(spec.timing()?).with_executors(real);
-    let options = with_constraints(options, spec.source.task_constraints()?.formulas);
-    let options = with_hidden(options, spec.hidden()?);
+    let options = options.with_constraints(spec.source.task_constraints()?.formulas);
+    let options = options.with_hidden(spec.hidden()?);
     match world {
         World::Household(_) => Ok(options.with_reset_on_return(reset_on_return())),
-        World::Team(task) if standing => Ok(with_site(options, site(spec, task)?)),
+        World::Team(task) if standing => Ok(options.with_site(site(spec, task)?)),
         World::Team(_) => Ok(options),
     }
 }
@@ -31,14 +30,13 @@ pub(crate) fn with_wall_clock(options: WorldOptions, spec: &RunSpec) -> Result<W
         return Ok(options);
     }
     Ok(match spec.source.user_world()?.and_then(|world| time_unit(&world.settings)) {
-        Some(unit) => with_time_unit(options, unit),
+        Some(unit) => options.with_time_unit(unit),
         None => options,
     })
 }
 
 impl RunSpec {
     /// Refuses executors that would meet timed literals at no defined time, and so keep no window or deadline.
-    #[doc(hidden)]
     pub fn check_clock(&self) -> Result<(), Failure> {
         if self.executors.is_empty() || self.solve_only || self.timing()?.literals.is_empty() {
             return Ok(());

@@ -11,8 +11,7 @@ use std::sync::mpsc::Receiver;
 use std::time::Duration;
 
 use lamma_bus::Bus;
-use lamma_protocol::internal::EQUIPMENT;
-use lamma_protocol::{AgentId, Node};
+use lamma_protocol::{AgentId, EQUIPMENT, Node};
 use rustix::process::Signal;
 use tracing::Level;
 use tracing::level_filters::LevelFilter;
@@ -38,7 +37,6 @@ const BRIDGE: &str = "bridge";
 const BRIDGE_BACK: Duration = Duration::from_millis(200);
 const BRIDGE_BACK_AT_LAST: Duration = Duration::from_secs(5);
 
-#[doc(hidden)]
 pub use renewal::{REMOVED, replace_last_memory};
 
 /// The processes of a run and the place they meet in.

@@ -7,11 +7,11 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{Stop, birth_by_clock, drive_typed};
-use lamma_bus::internal::Settings;
+use lamma_bus::driver::{Settings, Stop, birth_by_clock, drive};
 use lamma_bus::journal::Journal;
 use lamma_bus::zenoh::Endpoint;
-use lamma_coordinator::{Responsive, Work, WorkDone};
+use lamma_machine::machine::Coordinator;
+use lamma_machine::machine::work::{Done, Work};
 use lamma_protocol::Node;
 
 use crate::error::Failure;
@@ -44,25 +44,25 @@ impl RemoteHost {
         member: &Member,
         lost_after: Duration,
         spec: &RunSpec,
-        parts: Parts<Responsive, Work, WorkDone>,
+        parts: Parts<Coordinator, Work, Done>,
         journal: Journal,
     ) -> Result<Self, Failure> {
         let (machine, workers) = (AnyResult::new(parts.machine, &member.run_dir), parts.workers);
         RemoteHost::beside(member, lost_after, spec, journal.start(), move |bus, settings| {
             let settings = Settings { journal: Some(journal), ..settings };
-            drive_typed(&mut [(bus.node(), machine)], bus, settings, workers, None)
+            drive(&mut [(bus.node(), machine)], bus, settings, workers, None)
                 .map(drop)
                 .map_err(Failure::fault)
         })
     }
 
     /// As [`RemoteHost::start`], for any coordinator. Its tick 0 was at `start`.
-    pub(crate) fn beside<Done: 'static>(
+    pub(crate) fn beside(
         member: &Member,
         lost_after: Duration,
         spec: &RunSpec,
         start: Instant,
-        coordinate: impl FnOnce(&mut dyn Bus, Settings<'static, Done>) -> Result<(), Failure> + Send + 'static,
+        coordinate: impl FnOnce(&mut dyn Bus, Settings<'static>) -> Result<(), Failure> + Send + 'static,
     ) -> Result<Self, Failure> {
         let open = |node| network::open(&member.network, Place::of(spec), node);
         let (bus, own) = (open(Node::Supervisor)?, open(Node::Coordinator)?);
@@ -72,7 +72,7 @@ impl RemoteHost {
         let birth = birth_by_clock();
         let (incarnation, number) = (birth.incarnation, birth.number);
         let team = spec.source.names().into_iter().map(String::from).collect();
-        let sink = spec.pen(&member.run_dir).map(|pen| pen.sink_typed(start, 0, team));
+        let sink = spec.pen(&member.run_dir).map(|pen| pen.sink(start, 0, team));
         let settings =
             Settings { stop: stop.clone(), start, sink, incarnation, number, ..Settings::default() };
         let waker = bus.waker();

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::is_channel;
 
 use crate::run::spec::RunSpec;
 

@@ -32,7 +32,7 @@ pub(crate) fn seats(spec: &RunSpec) -> Result<Seats, Failure> {
 /// The slots of the robots whose processes a fault may kill, stop or cut off; `None` if it may be any.
 fn targets(spec: &RunSpec) -> Result<Option<Vec<u16>>, Failure> {
     let mut slots = Vec::new();
-    for fault in spec.injected()? {
+    for fault in spec.injected() {
         let (Fault::Process(whom, ..) | Fault::Link(Some(whom), ..)) = fault else { continue };
         match whom {
             Whom::Robot(name) => {
@@ -42,7 +42,7 @@ fn targets(spec: &RunSpec) -> Result<Option<Vec<u16>>, Failure> {
             _ => {}
         }
     }
-    for (_, node) in restarts(spec)? {
+    for (_, node) in restarts(spec) {
         if let Node::Robot(agent) = node {
             slots.push(agent.0);
         }

@@ -23,7 +23,7 @@ pub struct Standstill {
 
 impl Standstill {
     /// Those of the children that have stood still for too long by now; each is told of once.
-    pub fn overdue(&mut self, children: impl Iterator<Item = u32>) -> Vec<u32> {
+    pub(crate) fn overdue(&mut self, children: impl Iterator<Item = u32>) -> Vec<u32> {
         let now = Instant::now();
         if self.next_look.is_some_and(|at| now < at) {
             return Vec::new();

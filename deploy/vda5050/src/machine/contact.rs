@@ -184,7 +184,7 @@ impl Contact {
     }
 
     /// The last state no longer counts as current, and neither do the answers to earlier requests.
-    pub fn outdate(&mut self) {
+    pub(crate) fn outdate(&mut self) {
         self.current_at = None;
         self.question = None;
     }
@@ -286,7 +286,7 @@ impl Contact {
     }
 
     /// Whether a factsheet may be on its way, to which the first order would have to keep.
-    pub fn awaits_factsheet(&self, now: Duration) -> bool {
+    pub(crate) fn awaits_factsheet(&self, now: Duration) -> bool {
         self.awaited_factsheet.is_some_and(|(_, until)| now < until)
     }
 
@@ -309,7 +309,7 @@ impl Contact {
     /// Whether the last state is current, and was asked for at `since` or later. If not, one is asked for in due time.
     ///
     /// Outside the automatic modes a vehicle takes neither requests nor orders, so any state that late will do.
-    pub fn require_current(&mut self, now: Duration, since: Duration) -> bool {
+    pub(crate) fn require_current(&mut self, now: Duration, since: Duration) -> bool {
         if self.state.as_ref().is_ok_and(|state| !state.is_automatic()) {
             return self.heard_at >= since;
         }
@@ -342,22 +342,22 @@ impl Contact {
     }
 
     /// Whether `STOP_PAUSE` has passed since the last `stopCharging` or `cancelOrder`.
-    pub fn may_stop(&self, now: Duration) -> bool {
+    pub(crate) fn may_stop(&self, now: Duration) -> bool {
         now >= self.next_stop
     }
 
-    pub fn stop_charging(&mut self, now: Duration) {
+    pub(crate) fn stop_charging(&mut self, now: Duration) {
         self.stop(now, "stopCharging");
         self.charge_stop = Some((self.instant_actions, None));
     }
 
     /// The status of the last `stopCharging`, if the last state lists it.
-    pub fn charge_stop_status(&self) -> Option<ActionStatus> {
+    pub(crate) fn charge_stop_status(&self) -> Option<ActionStatus> {
         self.charge_stop?.1
     }
 
     /// Sends `startPause` or `stopPause`.
-    pub fn request_pause(&mut self, now: Duration, action_type: &str) {
+    pub(crate) fn request_pause(&mut self, now: Duration, action_type: &str) {
         let guess = self.pause_requests.next_guess();
         let known = self
             .address
@@ -372,7 +372,7 @@ impl Contact {
     }
 
     /// Whether the first pause request has failed or is missing from a current state, so that the other blocking type is due.
-    pub fn needs_other_blocking_type(&mut self, now: Duration) -> bool {
+    pub(crate) fn needs_other_blocking_type(&mut self, now: Duration) -> bool {
         match self.pause_requests.first_try() {
             Some((_, true)) => true,
             Some((sent_at, false)) if self.echoes => self.require_current(now, sent_at),
@@ -381,21 +381,21 @@ impl Contact {
         }
     }
 
-    pub fn pause_progress(&self) -> Progress {
+    pub(crate) fn pause_progress(&self) -> Progress {
         self.pause_requests.progress()
     }
 
-    pub fn forget_pause_request(&mut self) {
+    pub(crate) fn forget_pause_request(&mut self) {
         self.pause_requests.forget();
     }
 
-    pub fn runs_instant_action(&self) -> bool {
+    pub(crate) fn runs_instant_action(&self) -> bool {
         self.runs_instant_action
     }
 
     /// Sends `cancelOrder`, at most once in `STOP_PAUSE`. So it may be called until the state shows the
     /// effect.
-    pub fn cancel_order(&mut self, now: Duration) {
+    pub(crate) fn cancel_order(&mut self, now: Duration) {
         if self.may_stop(now) {
             self.stop(now, "cancelOrder");
         }
@@ -439,7 +439,12 @@ impl Contact {
     }
 
     /// Sends an order, and returns its body so that it can be sent again.
-    pub fn send_order(&mut self, now: Duration, order: &OrderMessage<'_>, state: &State) -> Option<Value> {
+    pub(crate) fn send_order(
+        &mut self,
+        now: Duration,
+        order: &OrderMessage<'_>,
+        state: &State,
+    ) -> Option<Value> {
         let body = order.body(self.address.as_ref()?.version, state, &self.factsheet);
         self.send(now, body.clone());
         Some(body)

@@ -21,7 +21,7 @@ pub(super) struct Topic<'a> {
 }
 
 impl<'a> Topic<'a> {
-    pub fn parse(topic: &'a str) -> Option<Topic<'a>> {
+    pub(crate) fn parse(topic: &'a str) -> Option<Topic<'a>> {
         let (prefix, kind) = topic.rsplit_once('/')?;
         let mut levels = prefix.rsplit('/');
         let serial = levels.next()?;
@@ -106,7 +106,7 @@ impl Directory {
     }
 
     /// Whether the last word of the vehicle with this address was that it is online.
-    pub fn is_online(&self, address: &Address) -> bool {
+    pub(crate) fn is_online(&self, address: &Address) -> bool {
         self.candidates.get(&address.prefix).is_some_and(|entry| entry.is_online)
     }
 

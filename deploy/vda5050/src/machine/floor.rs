@@ -39,7 +39,7 @@ impl Floor {
     }
 
     /// The node at which the vehicle is: its last one, unless its position says otherwise.
-    pub fn locate(&self, state: &State) -> Option<&Node> {
+    pub(crate) fn locate(&self, state: &State) -> Option<&Node> {
         let last = self.last_node(state);
         let is_within = |node: &Node, metres: f64| {
             state.distance_to(node).or(state.distance_since_last_node).is_none_or(|far| far <= metres)
@@ -56,7 +56,7 @@ impl Floor {
     }
 
     /// The ends of the nearest lane, for a vehicle that is at no node.
-    pub fn lane_of(&self, state: &State) -> Option<[&Node; 2]> {
+    pub(crate) fn lane_of(&self, state: &State) -> Option<[&Node; 2]> {
         let Some(position) = state.position() else { return self.last_node(state).map(|node| [node, node]) };
         let lanes = self.lanes.iter().filter_map(|&[a, b]| Some([self.nodes.get(a)?, self.nodes.get(b)?]));
         let lanes = lanes.filter(|ends| ends.iter().all(|node| is_on_map(node, state)));

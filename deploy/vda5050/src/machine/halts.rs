@@ -52,7 +52,7 @@ impl Halt {
     }
 
     /// The trouble to report, in the vehicle's own words, once it has been blocked for `HALT`.
-    pub fn trouble(&self, now: Duration) -> Option<Trouble> {
+    pub(crate) fn trouble(&self, now: Duration) -> Option<Trouble> {
         let Failure::Blocked(words) = &self.reason else { return None };
         (now >= self.since + HALT).then(|| Trouble::Blocked(words.clone()))
     }

@@ -42,7 +42,7 @@ pub(super) struct Hold {
 
 impl Hold {
     /// Whether the vehicle gets no order. The time of its steps does not run meanwhile.
-    pub fn is_on(&self) -> bool {
+    pub(crate) fn is_on(&self) -> bool {
         self.wish == Wish::Hold || self.owns_pause
     }
 
@@ -53,12 +53,12 @@ impl Hold {
 
 impl Master {
     /// Whether the vehicle may be paused by this master control. It turns true before `startPause` is put out.
-    pub fn owns_pause(&self) -> bool {
+    pub(crate) fn owns_pause(&self) -> bool {
         self.hold.owns_pause
     }
 
     /// Takes over the pause of the process before this one.
-    pub fn inherit_pause(&mut self) {
+    pub(crate) fn inherit_pause(&mut self) {
         self.hold.owns_pause = true;
     }
 

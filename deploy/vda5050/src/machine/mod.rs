@@ -163,7 +163,7 @@ impl Master {
         self.contact.outputs.pop_front()
     }
 
-    pub fn poll_report(&mut self) -> Option<Report> {
+    pub(crate) fn poll_report(&mut self) -> Option<Report> {
         self.reports.pop_front()
     }
 

@@ -33,16 +33,16 @@ pub(super) struct PauseRequests {
 }
 
 impl PauseRequests {
-    pub fn best_guess(&self) -> Guess {
+    pub(crate) fn best_guess(&self) -> Guess {
         self.accepted.unwrap_or(Guess::None)
     }
 
     /// Repetitions alternate.
-    pub fn next_guess(&self) -> Guess {
+    pub(crate) fn next_guess(&self) -> Guess {
         self.sent.last().and_then(|last| last.guess).map_or(self.best_guess(), Guess::other)
     }
 
-    pub fn note_sent(&mut self, number: u32, at: Duration, guess: Option<Guess>) {
+    pub(crate) fn note_sent(&mut self, number: u32, at: Duration, guess: Option<Guess>) {
         self.sent.retain(|earlier| earlier.guess != guess);
         self.sent.push(Sent { number, at, guess, progress: Progress::Quiet });
     }

@@ -59,12 +59,12 @@ impl Charging {
     }
 
     /// The level beyond which it is not charged.
-    pub fn top(&self) -> f64 {
+    pub(crate) fn top(&self) -> f64 {
         self.most.unwrap_or(100.0)
     }
 
     /// The level at which a charge ends that the domain takes to this one.
-    pub fn target(&self, level: f64) -> f64 {
+    pub(crate) fn target(&self, level: f64) -> f64 {
         level.max(self.least.unwrap_or(0.0)).min(self.top())
     }
 }
@@ -156,7 +156,7 @@ impl Factsheet {
         }
     }
 
-    pub fn supports(&self, field: &str) -> bool {
+    pub(crate) fn supports(&self, field: &str) -> bool {
         self.supported.as_ref().is_none_or(|fields| fields.contains(&field.to_lowercase()))
     }
 
@@ -165,7 +165,7 @@ impl Factsheet {
     }
 
     /// Whether its nodes have a `nodePosition`. One that navigates freely could not do without.
-    pub fn takes_positions(&self) -> bool {
+    pub(crate) fn takes_positions(&self) -> bool {
         match self.navigation {
             Navigation::Free => true,
             Navigation::Guided if self.supported.is_none() => false,
@@ -174,12 +174,12 @@ impl Factsheet {
     }
 
     /// Whether an order can allow it to stand beside its first node.
-    pub fn takes_deviation(&self) -> bool {
+    pub(crate) fn takes_deviation(&self) -> bool {
         self.takes_positions() && self.supports("allowedDeviationXY")
     }
 
     /// Whether the vehicle cannot drive faster than this anyway.
-    pub fn is_within(&self, speed: f64) -> bool {
+    pub(crate) fn is_within(&self, speed: f64) -> bool {
         self.top_speed.is_some_and(|top| top <= speed)
     }
 
@@ -188,7 +188,7 @@ impl Factsheet {
     }
 
     /// Whether it takes an action in any scope.
-    pub fn knows(&self, action_type: &str) -> bool {
+    pub(crate) fn knows(&self, action_type: &str) -> bool {
         self.actions.is_empty() || self.actions.contains_key(action_type)
     }
 

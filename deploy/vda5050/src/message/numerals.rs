@@ -29,11 +29,11 @@ pub(crate) struct IdLimits {
 }
 
 impl IdLimits {
-    pub fn is_limited(self) -> bool {
+    pub(crate) fn is_limited(self) -> bool {
         self != IdLimits::default()
     }
 
-    pub fn allows(self, id: &str) -> bool {
+    pub(crate) fn allows(self, id: &str) -> bool {
         let is_number = id.bytes().all(|byte| byte.is_ascii_digit());
         self.length.is_none_or(|most| id.chars().count() <= most) && (is_number || !self.is_numerical)
     }
@@ -43,24 +43,24 @@ impl IdLimits {
     }
 
     /// The numeral that stands for a text.
-    pub fn numeral(self, text: &str) -> String {
+    pub(crate) fn numeral(self, text: &str) -> String {
         numeral(hash(text), Kind::Hash, self.digits())
     }
 
     /// The id of both the order and the action of a step, if the vehicle cannot take the usual ones.
-    pub fn numeral_of_step(self, step: &str) -> Option<String> {
+    pub(crate) fn numeral_of_step(self, step: &str) -> Option<String> {
         let is_too_long = self.length.is_some_and(|most| step.len() + ORDER_AFFIXES > most);
         (self.is_numerical || is_too_long).then(|| self.numeral(step))
     }
 
     /// The id of the instant action with this count. It is always a numeral, since the first are sent before a factsheet
     /// is known.
-    pub fn numeral_of_count(self, count: u64) -> String {
+    pub(crate) fn numeral_of_count(self, count: u64) -> String {
         numeral(count, Kind::Count, self.digits())
     }
 }
 
-/// FNV-1a. It must never change, since a vehicle's state may show a numeral of an earlier release.
+/// FNV-1a. It must never change, since a vehicle's state may show a numeral from before an upgrade.
 fn hash(text: &str) -> u64 {
     text.bytes()
         .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))

@@ -100,7 +100,7 @@ pub(crate) enum ActionStatus {
 }
 
 impl ActionStatus {
-    pub fn has_ended(self) -> bool {
+    pub(crate) fn has_ended(self) -> bool {
         matches!(self, ActionStatus::Finished | ActionStatus::Failed)
     }
 
@@ -160,37 +160,37 @@ fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(from: D)
 }
 
 impl State {
-    pub fn is_automatic(&self) -> bool {
+    pub(crate) fn is_automatic(&self) -> bool {
         matches!(self.operating_mode.as_str(), "AUTOMATIC" | "SEMIAUTOMATIC")
     }
 
-    pub fn is_emergency_stopped(&self) -> bool {
+    pub(crate) fn is_emergency_stopped(&self) -> bool {
         self.safety.e_stop.as_ref().is_some_and(|kind| kind != "NONE")
     }
 
     /// Whether nothing is left of its order.
-    pub fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.node_states.is_empty()
             && self.edge_states.is_empty()
             && self.action_states.iter().all(|action| action.action_status.has_ended())
     }
 
     /// Whether its order has one node, which it has traversed.
-    pub fn is_at_only_node(&self) -> bool {
+    pub(crate) fn is_at_only_node(&self) -> bool {
         self.last_node_sequence_id == 0 && self.node_states.is_empty()
     }
 
     /// Whether it stays where it is until it gets an order.
-    pub fn stands(&self) -> bool {
+    pub(crate) fn stands(&self) -> bool {
         self.is_idle() && !self.driving
     }
 
-    pub fn fatal_error(&self) -> Option<&VehicleError> {
+    pub(crate) fn fatal_error(&self) -> Option<&VehicleError> {
         self.errors.iter().find(|error| error.error_level == "FATAL")
     }
 
     /// The actions of its order, and the instant ones.
-    pub fn actions(&self) -> impl Iterator<Item = &ActionState> {
+    pub(crate) fn actions(&self) -> impl Iterator<Item = &ActionState> {
         self.action_states.iter().chain(&self.instant_action_states)
     }
 
@@ -199,12 +199,12 @@ impl State {
     }
 
     /// Forgets the actions with these ids. Before 3.0, instant actions are listed among those of the order.
-    pub fn ignore_actions(&mut self, is_ignored: impl Fn(&str) -> bool) {
+    pub(crate) fn ignore_actions(&mut self, is_ignored: impl Fn(&str) -> bool) {
         self.action_states.retain(|action| !is_ignored(&action.action_id));
     }
 
     /// What it says about an action that has failed.
-    pub fn explain(&self, action: &ActionState) -> String {
+    pub(crate) fn explain(&self, action: &ActionState) -> String {
         let is_about =
             |error: &&VehicleError| error.reference("actionId").as_ref() == Some(&action.action_id);
         let error = self.errors.iter().find(is_about).map(ToString::to_string);
@@ -212,12 +212,12 @@ impl State {
         error.or_else(result).unwrap_or("FAILED".into())
     }
 
-    pub fn load_count(&self) -> Option<i64> {
+    pub(crate) fn load_count(&self) -> Option<i64> {
         self.loads.as_ref().map(|loads| loads.len() as i64)
     }
 
     /// The id of the edge that fits its load. `None` if that matters, and it does not list its loads.
-    pub fn edge_for<'a>(&self, drive: &'a Drive) -> Option<&'a str> {
+    pub(crate) fn edge_for<'a>(&self, drive: &'a Drive) -> Option<&'a str> {
         match &drive.loaded_edge {
             Some(loaded) if self.load_count()? > 0 => Some(loaded),
             _ => Some(&drive.edge),
@@ -227,34 +227,34 @@ impl State {
     /// Whether this node of its order is the last that it has traversed.
     ///
     /// A vehicle that has just taken an order still shows the last sequence id of the order before.
-    pub fn has_just_passed(&self, node: &Node, sequence: u64) -> bool {
+    pub(crate) fn has_just_passed(&self, node: &Node, sequence: u64) -> bool {
         self.last_node_sequence_id == sequence
             && self.last_node_id == node.id
             && self.node_states.iter().all(|ahead| ahead.sequence_id > sequence)
     }
 
-    pub fn map(&self) -> Option<&str> {
+    pub(crate) fn map(&self) -> Option<&str> {
         self.pose.as_ref().map(|pose| pose.map_id.as_str()).filter(|map| !map.is_empty())
     }
 
     /// A vehicle that knows only nodes is always localised.
-    pub fn is_localised(&self) -> bool {
+    pub(crate) fn is_localised(&self) -> bool {
         self.pose.as_ref().is_none_or(|pose| pose.position_initialized != Some(false))
     }
 
     /// `None` for a vehicle that knows only nodes.
-    pub fn position(&self) -> Option<[f64; 2]> {
+    pub(crate) fn position(&self) -> Option<[f64; 2]> {
         let pose = self.pose.as_ref()?;
         Some([pose.x?, pose.y?])
     }
 
-    pub fn distance_to(&self, node: &Node) -> Option<f64> {
+    pub(crate) fn distance_to(&self, node: &Node) -> Option<f64> {
         let ([x, y], [node_x, node_y]) = (self.position()?, node.position?);
         Some((x - node_x).hypot(y - node_y))
     }
 
     /// Where it says that it is, for people.
-    pub fn whereabouts(&self) -> String {
+    pub(crate) fn whereabouts(&self) -> String {
         let last = format!("last node `{}`", excerpt(&self.last_node_id));
         match self.position() {
             Some([x, y]) => format!("{last}, at {x:.1} {y:.1} on `{}`", excerpt(self.map().unwrap_or(""))),
@@ -265,17 +265,17 @@ impl State {
 
 impl VehicleError {
     /// The vehicle cannot go on with its order, but takes a new one.
-    pub fn is_critical(&self) -> bool {
+    pub(crate) fn is_critical(&self) -> bool {
         self.error_level == "CRITICAL"
     }
 
     /// Whether it is about a message, and so says nothing about the vehicle's way.
-    pub fn is_about_message(&self) -> bool {
+    pub(crate) fn is_about_message(&self) -> bool {
         let error_type = self.error_type.as_str();
         self.is_rejection() && !NO_ROUTE.contains(&error_type) || REMARKS.contains(&error_type)
     }
 
-    pub fn is_rejection(&self) -> bool {
+    pub(crate) fn is_rejection(&self) -> bool {
         REJECTIONS.contains(&self.error_type.as_str())
     }
 

@@ -9,7 +9,7 @@ pub(crate) enum Version {
 
 impl Version {
     /// From a header's `version`. A later minor version is compatible with the last known one.
-    pub fn parse(text: &str) -> Option<Version> {
+    pub(crate) fn parse(text: &str) -> Option<Version> {
         let mut numbers = text.trim().trim_start_matches(['v', 'V']).split('.');
         match (numbers.next()?, numbers.next()) {
             ("2", None | Some("0")) => Some(Version::V2_0),

@@ -22,7 +22,6 @@ pub struct Broker {
 
 /// A URL that cannot be used. No message repeats it, since it may hold a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum UrlError {
     #[error("write the broker as vda5050:mqtt://HOST:PORT or vda5050:mqtts://HOST:PORT")]
     Form,

@@ -19,7 +19,6 @@ const MOST_PACKET_BYTES: usize = 4 << 20;
 
 /// Variables that cannot be used.
 #[derive(Debug, Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum EnvironmentError {
     #[error("{0} is set, so {1} must be set too")]
     Incomplete(&'static str, &'static str),

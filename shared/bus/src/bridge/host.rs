@@ -9,14 +9,13 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use lamma_protocol::internal::{Packet, Payload, decode, encode};
-use lamma_protocol::{Node, Topic};
+use lamma_protocol::codec::{decode, encode};
+use lamma_protocol::{Envelope, Message, Node, Topic};
 
 use super::{Link, Parcel};
-use crate::Bus;
 use crate::content::Content;
 use crate::driver::Stop;
-use crate::typed::Arrival;
+use crate::{Bus, Received};
 
 /// How often a thread checks the stop flag when nothing wakes it.
 const PULSE: Duration = Duration::from_secs(1);
@@ -172,7 +171,7 @@ impl Bridge {
                 self.heed(&content);
             }
             let mut news = Vec::new();
-            bus.receive_typed(&mut |received| news.extend(self.heard_here(node, received)));
+            bus.receive(&mut |received| news.extend(self.heard_here(node, received)));
             if news.is_empty() {
                 bus.wait(Some(PULSE)).map_err(|e| e.to_string())?;
             } else {
@@ -187,7 +186,7 @@ impl Bridge {
     /// Notes that the run is over, if this is the supervisor's stop command.
     fn heed(&self, content: &Content) {
         if let Content::Bytes(bytes) = content
-            && let Ok(Packet { payload: Payload::Stop(_), .. }) = decode(Topic::Command, bytes)
+            && let Ok(Envelope { message: Message::Stop(_), .. }) = decode(Topic::Command, bytes)
         {
             self.lock().ending = true;
         }
@@ -195,15 +194,15 @@ impl Bridge {
 
     /// A message that the proxy of `node` has received, if it has to be forwarded: it was published on this host, and
     /// `node` is its first remote reader, so that it is forwarded only once.
-    fn heard_here(&self, node: Node, received: Arrival<'_>) -> Option<(Topic, Content)> {
+    fn heard_here(&self, node: Node, received: Received<'_>) -> Option<(Topic, Content)> {
         let (topic, content) = match received {
-            Arrival::Message(topic, packet) => {
+            Received::Message(topic, envelope) => {
                 let bytes =
-                    encode(&packet).inspect_err(|error| tracing::warn!(%topic, "not forwarded: {error}"));
+                    encode(&envelope).inspect_err(|error| tracing::warn!(%topic, "not forwarded: {error}"));
                 (topic, Content::Bytes(bytes.ok()?))
             }
-            Arrival::Frame(frame) => (Topic::Frame, Content::Words(frame.words().to_vec())),
-            Arrival::PeerHint(_) => return None,
+            Received::Frame(frame) => (Topic::Frame, Content::Words(frame.words().to_vec())),
+            Received::PeerHint(_) => return None,
         };
         let mut away = self.away.values().flatten();
         let first = away.clone().find(|n| topic.read_by(**n));

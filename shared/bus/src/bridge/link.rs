@@ -57,7 +57,7 @@ impl Link {
 
     /// Sets a topic's newest message; an unchanged one is ignored. A message that fits no parcel is logged and dropped,
     /// since it would hold up all that follows.
-    pub fn put(&mut self, topic: Topic, content: Content) {
+    pub(crate) fn put(&mut self, topic: Topic, content: Content) {
         let bytes = 2 * OVERHEAD_BYTES + size(&content);
         if bytes > MAX_PARCEL_BYTES {
             return tracing::warn!(%topic, "not sent to the other host: {}", ParcelError::TooLarge(bytes));
@@ -99,7 +99,7 @@ impl Link {
 
     /// What to send now. While a parcel is under way nothing is sent, so that what is said in the meantime goes
     /// together in the next.
-    pub fn poll(&mut self, now: Instant) -> Option<Parcel> {
+    pub(crate) fn poll(&mut self, now: Instant) -> Option<Parcel> {
         let news = self.has_news();
         let waiting = self.again.is_some_and(|again| again > now);
         if !self.owes_ack && (!news || waiting) {
@@ -148,7 +148,7 @@ impl Link {
     }
 
     /// When to poll again if nothing happens before.
-    pub fn due(&self) -> Option<Instant> {
+    pub(crate) fn due(&self) -> Option<Instant> {
         self.again.filter(|_| self.has_news())
     }
 }

@@ -7,11 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use lamma_protocol::internal::{Entry, Input, Interest, Output, Packet};
-use lamma_protocol::{AgentId, Awaits, Frame, Machine, Node, Revision, Tick, Topic};
+use lamma_protocol::record::Entry;
+use lamma_protocol::{
+    AgentId, Awaits, Envelope, Frame, Input, Interest, Machine, Node, Output, Revision, Tick, Topic,
+};
 
-use super::typed::{Settings, Sink};
-use super::{Port, Recorder, Stop};
+use super::{Port, Settings, Sink, Stop};
 use crate::journal::{Journal, JournalError};
 
 /// In a crowd that gathers its inputs, timers are due at multiples of this many microseconds, so that many share a turn.
@@ -42,7 +43,6 @@ pub(super) struct Crowd<'a, M: Machine> {
     watching: usize,
     start: Instant,
     shortest_turn: Duration,
-    record: Option<Recorder<'a, M::Done>>,
     sink: Option<Sink<'a>>,
     /// The entries that wait to be written to the event log.
     entries: Vec<(Tick, Node, Box<Entry>)>,
@@ -63,10 +63,7 @@ struct Seat<'a, M> {
 }
 
 impl<'a, M: Machine> Crowd<'a, M> {
-    pub(super) fn new(
-        machines: impl IntoIterator<Item = (Node, &'a mut M)>,
-        settings: Settings<'a, M::Done>,
-    ) -> Self {
+    pub(super) fn new(machines: impl IntoIterator<Item = (Node, &'a mut M)>, settings: Settings<'a>) -> Self {
         let revision = Revision { incarnation: settings.incarnation, number: settings.number };
         let seat = |(node, machine)| Seat { machine, node, revision, timer: None, finished: false, shown: 0 };
         let seats: Vec<_> = machines.into_iter().map(seat).collect();
@@ -86,7 +83,6 @@ impl<'a, M: Machine> Crowd<'a, M> {
             seats,
             start: settings.start,
             shortest_turn: settings.shortest_turn,
-            record: settings.record,
             sink: settings.sink,
             entries: Vec::new(),
             fed: Tick(0),
@@ -129,20 +125,14 @@ impl<'a, M: Machine> Crowd<'a, M> {
         if seat.finished {
             return;
         }
-        let input = match &mut self.record {
-            Some(record) => recorded(input, |released| record(now, seat.node, released)),
-            None => Some(input),
-        };
-        if let Some(input) = input {
-            seat.machine.handle_typed(now, input);
-        }
+        seat.machine.handle(now, input);
         self.drain(machine);
     }
 
     fn drain(&mut self, machine: usize) {
         self.unflushed.insert(machine);
         let seat = &mut self.seats[machine];
-        while let Some(output) = seat.machine.poll_typed() {
+        while let Some(output) = seat.machine.poll_output() {
             match output {
                 Output::PublishFrame(words) => self.newest_frame = Some((machine, words)),
                 Output::Persist(record) if self.journal.is_some() => self.records.push(record),
@@ -188,18 +178,18 @@ impl<'a, M: Machine> Crowd<'a, M> {
     }
 
     /// Delivers a message to the machines that read its topic. A single machine gets all that the bus hands over.
-    pub(super) fn message(&mut self, topic: Topic, packet: Packet) {
+    pub(super) fn message(&mut self, topic: Topic, envelope: Envelope) {
         match topic {
-            _ if self.seats.len() == 1 => self.handle(0, Input::Message(topic, packet)),
+            _ if self.seats.len() == 1 => self.handle(0, Input::Message(topic, envelope)),
             Topic::Directive(a) | Topic::Ack(a) => {
                 if let Some(&machine) = self.places.get(&Node::Robot(a)) {
-                    self.handle(machine, Input::Message(topic, packet));
+                    self.handle(machine, Input::Message(topic, envelope));
                 }
             }
             _ => {
                 for machine in 0..self.seats.len() {
                     if topic.read_by(self.seats[machine].node) {
-                        self.handle(machine, Input::Message(topic, packet.clone()));
+                        self.handle(machine, Input::Message(topic, envelope.clone()));
                     }
                 }
             }
@@ -323,27 +313,13 @@ fn is_awaited(awaits: Awaits, frame: &Frame<'_>) -> bool {
     }
 }
 
-/// Shows an input to a recorder, which takes the released form, and gives it back.
-fn recorded<'a, Done>(
-    input: Input<'a, Done>,
-    record: impl FnOnce(&lamma_protocol::Input<'a, Done>),
-) -> Option<Input<'a, Done>> {
-    let message = match &input {
-        Input::Message(topic, packet) => Some(Input::Message(*topic, packet.clone())),
-        _ => None,
-    };
-    let released = input.into_released().inspect(record);
-    message.or_else(|| released.map(Input::from))
-}
-
 #[cfg(test)]
 mod tests {
     use std::cell::Cell;
 
     use lamma_protocol::frame::write_frame;
-    use lamma_protocol::internal::Payload;
     use lamma_protocol::message::Gate;
-    use lamma_protocol::{FrameHeader, StepIndex};
+    use lamma_protocol::{FrameHeader, Message, StepIndex};
 
     use super::*;
 
@@ -392,7 +368,7 @@ mod tests {
             crowd.frame(Frame::new(&words).unwrap());
             crowd.message(
                 Topic::Ack(own),
-                Packet { revision: Revision::default(), payload: Payload::Wake(own, 0) },
+                Envelope { revision: Revision::default(), message: Message::Wake(own, 0) },
             );
             assert!(!crowd.handle_timeouts());
             assert_eq!(crowd.awaits(), Awaits::AnyFrame);

@@ -1,33 +1,31 @@
 //! Runs machines on a bus: messages, frames, time and the answers of jobs in, outputs out.
 //!
-//! Most processes have one machine ([`drive`]); a process that hosts many robots has a crowd of them on one
-//! endpoint ([`drive_crowd`]). They are handled by one thread, the caller's. Long work goes to worker threads; their answers and
+//! Most processes have one machine; a process that hosts many robots has a crowd of them on one
+//! endpoint. They are handled by one thread, the caller's. Long work goes to worker threads; their answers and
 //! [`Stop`] wake the driver through the same bell as messages, so it sleeps whenever there is nothing to do.
 
 mod crowd;
 mod jobs;
 mod port;
 mod stop;
-pub(crate) mod typed;
 
-use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use lamma_protocol::internal::{Input, Output, Packet};
 use lamma_protocol::record::Entry;
-use lamma_protocol::{Machine, Node, Revision, Tick, Topic};
+use lamma_protocol::{Envelope, Input, Machine, Node, Output, Revision, Tick, Topic};
 use thiserror::Error;
 
 use crate::journal::{Journal, JournalError};
-use crate::typed::Arrival;
-use crate::{Bus, PublishError, WaitError};
+use crate::{Bus, PublishError, Received, WaitError};
 use crowd::Crowd;
 use jobs::Pool;
 pub use jobs::Worker;
-pub use port::{PORT, Port};
+pub(crate) use port::PORT;
+pub use port::Port;
 pub use stop::Stop;
 
 /// How a driver works.
-pub struct Settings<'a, Done> {
+pub struct Settings<'a> {
     /// Which start of this process it is, where somebody counts; see [`birth_by_clock`].
     pub incarnation: u32,
     /// What its statements are numbered from.
@@ -38,22 +36,28 @@ pub struct Settings<'a, Done> {
     pub stop: Stop,
     /// Where records go that machines want kept. Without it they are dropped.
     pub journal: Option<Journal>,
-    /// Sees every input before the machine does. See [`crate::trace`].
-    pub record: Option<Recorder<'a, Done>>,
     /// Takes what the machines want to have in the record of the run.
     pub sink: Option<Sink<'a>>,
+    /// The least time between the starts of two turns. The inputs of that time share one write to the journal, one to
+    /// the event log, and one batch of messages.
+    pub shortest_turn: Duration,
 }
-
-/// Sees every input, with its tick and its node.
-pub type Recorder<'a, Done> = Box<dyn FnMut(Tick, Node, &lamma_protocol::Input<'_, Done>) + Send + 'a>;
 
 /// Takes entries, each with the tick and the node that it is of.
 pub type Sink<'a> = Box<dyn FnMut(&[(Tick, Node, Box<Entry>)]) + Send + 'a>;
 
-impl<Done> Default for Settings<'_, Done> {
+impl Default for Settings<'_> {
     fn default() -> Self {
         let (start, stop) = (Instant::now(), Stop::default());
-        Settings { incarnation: 0, number: 0, start, stop, journal: None, record: None, sink: None }
+        Settings {
+            incarnation: 0,
+            number: 0,
+            start,
+            stop,
+            journal: None,
+            sink: None,
+            shortest_turn: Duration::ZERO,
+        }
     }
 }
 
@@ -120,67 +124,15 @@ pub enum DriverError {
     },
 }
 
-/// Drives `machine` on `bus` until it finishes, [`Stop`] is used, or an error ends it. One thread is
-/// started for each of `workers`; jobs still running at the end are cancelled, and waited for briefly.
-pub fn drive<M, B>(
-    machine: &mut M,
-    bus: &mut B,
-    settings: Settings<'_, M::Done>,
+/// Drives `machines` on `bus` until they finish, [`Stop`] is used, or an error ends them. Each hears what its node reads,
+/// counts its own revisions and finishes by itself. They share one thread for each of `workers`; jobs still running at the
+/// end are cancelled, and waited for briefly.
+pub fn drive<'a, M, B>(
+    machines: &'a mut [(Node, M)],
+    bus: &'a mut B,
+    settings: Settings<'a>,
     workers: Vec<Worker<M::Job, M::Done>>,
-) -> Result<End, DriverError>
-where
-    M: Machine,
-    M::Job: Send + 'static,
-    M::Done: Send + 'static,
-    B: Bus + ?Sized,
-{
-    let node = bus.node();
-    drive_all(Crowd::new([(node, machine)], settings.into()), bus, workers, None)
-}
-
-/// As [`drive`], for many machines on one endpoint, each the one of a node: all robots of a seat (see
-/// [`Scope::seats`](crate::iceoryx::Scope::seats)). Each hears what its node reads, counts its own
-/// revisions and finishes by itself; the workers are shared.
-pub fn drive_crowd<M, B>(
-    machines: &mut [(Node, M)],
-    bus: &mut B,
-    settings: Settings<'_, M::Done>,
-    workers: Vec<Worker<M::Job, M::Done>>,
-) -> Result<End, DriverError>
-where
-    M: Machine,
-    M::Job: Send + 'static,
-    M::Done: Send + 'static,
-    B: Bus + ?Sized,
-{
-    drive_typed(machines, bus, settings.into(), workers, None)
-}
-
-/// As [`drive_crowd`], with a [`Port`] beside the bus.
-pub fn drive_with_port<M, B>(
-    machines: &mut [(Node, M)],
-    bus: &mut B,
-    settings: Settings<'_, M::Done>,
-    workers: Vec<Worker<M::Job, M::Done>>,
-    port: &mut dyn Port<M>,
-) -> Result<End, DriverError>
-where
-    M: Machine,
-    M::Job: Send + 'static,
-    M::Done: Send + 'static,
-    B: Bus + ?Sized,
-{
-    drive_typed(machines, bus, settings.into(), workers, Some(port))
-}
-
-/// As [`drive_crowd`] or [`drive_with_port`], with a sink for typed events.
-#[doc(hidden)]
-pub fn drive_typed<M, B>(
-    machines: &mut [(Node, M)],
-    bus: &mut B,
-    settings: typed::Settings<'_, M::Done>,
-    workers: Vec<Worker<M::Job, M::Done>>,
-    port: Option<&mut dyn Port<M>>,
+    mut port: Option<&'a mut dyn Port<M>>,
 ) -> Result<End, DriverError>
 where
     M: Machine,
@@ -189,23 +141,9 @@ where
     B: Bus + ?Sized,
 {
     let crowd = Crowd::new(machines.iter_mut().map(|(node, m)| (*node, m)), settings);
-    let Some(port) = port else { return drive_all(crowd, bus, workers, None) };
-    port.connect(bus.waker());
-    drive_all(crowd, bus, workers, Some(port))
-}
-
-fn drive_all<'a, M, B>(
-    crowd: Crowd<'a, M>,
-    bus: &'a mut B,
-    workers: Vec<Worker<M::Job, M::Done>>,
-    port: Option<&'a mut dyn Port<M>>,
-) -> Result<End, DriverError>
-where
-    M: Machine,
-    M::Job: Send + 'static,
-    M::Done: Send + 'static,
-    B: Bus + ?Sized,
-{
+    if let Some(port) = &mut port {
+        port.connect(bus.waker());
+    }
     let waker = bus.waker();
     crowd.stop.register(&waker);
     let jobs = Pool::start(bus.node(), workers, waker)?;
@@ -258,18 +196,18 @@ where
         let (crowd, mut commands, mut count) = (&mut self.crowd, Vec::new(), 0);
         loop {
             let held = commands.len();
-            count += self.bus.receive_typed(&mut |received| match received {
-                Arrival::Message(Topic::Command, packet) => commands.push(packet),
-                Arrival::Message(topic, packet) => crowd.message(topic, packet),
-                Arrival::Frame(frame) => crowd.frame(frame),
-                Arrival::PeerHint(agent) => crowd.hint(agent),
+            count += self.bus.receive(&mut |received| match received {
+                Received::Message(Topic::Command, envelope) => commands.push(envelope),
+                Received::Message(topic, envelope) => crowd.message(topic, envelope),
+                Received::Frame(frame) => crowd.frame(frame),
+                Received::PeerHint(agent) => crowd.hint(agent),
             });
             if commands.len() == held {
                 break;
             }
         }
-        for packet in commands {
-            crowd.message(Topic::Command, packet);
+        for envelope in commands {
+            crowd.message(Topic::Command, envelope);
         }
         count > 0
     }
@@ -315,10 +253,10 @@ where
         while let Some((machine, output)) = self.crowd.pending.pop_front() {
             let node = self.crowd.node(machine);
             match output {
-                Output::Publish(topic, payload) => {
-                    let packet = Packet { revision: self.crowd.next_revision(machine), payload };
-                    tracing::debug!(%node, "says {topic}, {}", packet.revision.number);
-                    tolerate(node, self.bus.publish_typed(topic, &packet))?;
+                Output::Publish(topic, message) => {
+                    let envelope = Envelope { revision: self.crowd.next_revision(machine), message };
+                    tracing::debug!(%node, "says {topic}, {}", envelope.revision.number);
+                    tolerate(node, self.bus.publish(topic, &envelope))?;
                 }
                 // Kept apart, in `newest_frame`, `records` and `entries`.
                 Output::PublishFrame(_) | Output::Persist(_) | Output::Record(_) => {}

@@ -26,12 +26,12 @@ impl Stop {
     }
 
     /// Whether it was used.
-    pub fn is_set(&self) -> bool {
+    pub(crate) fn is_set(&self) -> bool {
         self.shared.set.load(Ordering::Acquire)
     }
 
     /// Has `waker` woken when the flag is set. A flag set before is seen by the driver's first look.
-    pub fn register(&self, waker: &Waker) {
+    pub(crate) fn register(&self, waker: &Waker) {
         self.shared.wakers.lock().unwrap_or_else(PoisonError::into_inner).push(waker.clone());
     }
 }

@@ -82,7 +82,7 @@ impl Board {
     }
 
     /// Whether the coordinator has entered the phase.
-    pub fn entered(&self, phase: &str) -> bool {
+    pub(crate) fn entered(&self, phase: &str) -> bool {
         self.folder.join(format!("phase-{phase}")).exists()
     }
 

@@ -20,18 +20,16 @@ use std::task::Waker;
 use std::time::{Duration, Instant};
 
 use lamma_protocol::codec::max_bytes;
-use lamma_protocol::internal::Interest;
-use lamma_protocol::{Awaits, Node, Topic};
+use lamma_protocol::{Awaits, Interest, Node, Topic};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
 pub use board::{Board, Landing, Toll};
-pub use plan::{Partition, Plan, PlanError};
+pub use plan::{Partition, Plan};
 pub use staged::{Life, StagedBus, Teller};
 pub use trap::{Grip, Harm, Moment, Trap, When};
 
 use crate::content::Content;
-use crate::typed::{Arrival, receive_released};
 use crate::{Bus, PublishError, Received, Stats, WaitError};
 
 /// Statements that may be held back at once; the oldest goes first when there are more.
@@ -73,7 +71,7 @@ pub struct Faults {
 impl Faults {
     /// The faults injected since the counts were `before`.
     #[must_use]
-    pub fn since(self, before: Faults) -> Faults {
+    pub(crate) fn since(self, before: Faults) -> Faults {
         Faults {
             lost: self.lost - before.lost,
             repeated: self.repeated - before.repeated,
@@ -268,15 +266,11 @@ impl<B: Bus> Bus for FaultyBus<B> {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
-        receive_released(self, sink)
-    }
-
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         if self.is_cut() {
-            self.faults.cut += self.inner.receive_typed(&mut |_| {}) as u64;
+            self.faults.cut += self.inner.receive(&mut |_| {}) as u64;
             return 0;
         }
-        self.inner.receive_typed(sink)
+        self.inner.receive(sink)
     }
 
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {

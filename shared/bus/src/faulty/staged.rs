@@ -3,15 +3,14 @@
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use lamma_protocol::internal::{Interest, Payload, decode};
-use lamma_protocol::{Awaits, Frame, Node, Topic};
+use lamma_protocol::codec::decode;
+use lamma_protocol::{Awaits, Frame, Interest, Message, Node, Topic};
 use rustix::process::Signal;
 
 use super::{Board, Faults, FaultyBus, Harm, Landing, Moment, Partition, Plan, Toll, Trap, When};
 use crate::content::Content;
 use crate::faulty::tally::Tally;
 use crate::process::{monotonic_us, signal_self};
-use crate::typed::{Arrival, receive_released};
 use crate::{Bus, PublishError, Received, Stats, WaitError};
 
 /// How often an endpoint looks at the board for what its traps wait for.
@@ -36,7 +35,6 @@ pub enum Life {
 /// See the module.
 pub struct StagedBus<B: Bus> {
     inner: FaultyBus<B>,
-    always: Plan,
     traps: Vec<Set>,
     board: Board,
     life: Life,
@@ -84,8 +82,8 @@ enum Point {
 }
 
 impl<B: Bus> StagedBus<B> {
-    /// Puts `traps` before `inner`, with `always` on its link from the start.
-    pub fn new(inner: B, always: Plan, seed: u64, traps: Vec<Trap>, board: Board, life: Life) -> Self {
+    /// Puts `traps` before `inner`.
+    pub fn new(inner: B, seed: u64, traps: Vec<Trap>, board: Board, life: Life) -> Self {
         let tally = Tally::of(inner.node());
         // Who was started again after its death does not die of it once more.
         let spent =
@@ -94,8 +92,7 @@ impl<B: Bus> StagedBus<B> {
         let set = |trap: Trap| Set { stage: stage(&trap), trap, since: None };
         let traps = traps.into_iter().map(set).collect();
         StagedBus {
-            inner: FaultyBus::new(inner, always.clone(), seed),
-            always,
+            inner: FaultyBus::new(inner, Plan::default(), seed),
             traps,
             board,
             life,
@@ -116,7 +113,6 @@ impl<B: Bus> StagedBus<B> {
     }
 
     /// The same, but it looks at the board only this often. For traps that need not spring at once.
-    #[doc(hidden)]
     #[must_use]
     pub fn looking_every(mut self, interval: Duration) -> Self {
         self.look_every = interval.max(LOOK);
@@ -230,8 +226,8 @@ impl<B: Bus> StagedBus<B> {
     fn await_stillness(&mut self) {
         let (begun, mut changed, mut version) = (Instant::now(), Instant::now(), 0);
         while changed.elapsed() < STILL && begun.elapsed() < HOLD {
-            self.inner.receive_typed(&mut |received| {
-                if let Arrival::Frame(frame) = received
+            self.inner.receive(&mut |received| {
+                if let Received::Frame(frame) = received
                     && frame.version() != version
                 {
                     (version, changed) = (frame.version(), Instant::now());
@@ -266,7 +262,7 @@ impl<B: Bus> StagedBus<B> {
     /// The link's plan, from what is open now.
     fn replan(&mut self) {
         let open = self.traps.iter().filter(|set| matches!(set.stage, Stage::Open(..)));
-        let plan = open.fold(self.always.clone(), |plan, set| match &set.trap.harm {
+        let plan = open.fold(Plan::default(), |plan, set| match &set.trap.harm {
             Harm::Link(link, _) => plan.and(link),
             Harm::Cut(_) => {
                 let ever = Partition { node: None, start: Duration::ZERO, length: Duration::MAX };
@@ -327,8 +323,8 @@ impl<B: Bus> StagedBus<B> {
 
     /// The phase that a coordinator tells, once for each.
     fn hear_phase(&mut self, bytes: &[u8]) {
-        if let Ok(packet) = decode(Topic::Outcome, bytes)
-            && let Payload::Outcome(outcome) = packet.payload
+        if let Ok(envelope) = decode(Topic::Outcome, bytes)
+            && let Message::Outcome(outcome) = envelope.message
             && outcome.phase != self.phase
         {
             self.board.enter(&outcome.phase);
@@ -359,9 +355,9 @@ impl<B: Bus> Bus for StagedBus<B> {
 
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         let asked = match topic {
-            Topic::Request(_) => decode(topic, bytes).ok().and_then(|packet| match packet.payload {
-                Payload::Request(_, request) => Some(request),
-                Payload::ExecutorReport { step, .. } => step,
+            Topic::Request(_) => decode(topic, bytes).ok().and_then(|envelope| match envelope.message {
+                Message::Request(_, request) => Some(request),
+                Message::ExecutorReport { step, .. } => step,
                 _ => None,
             }),
             _ => None,
@@ -398,20 +394,16 @@ impl<B: Bus> Bus for StagedBus<B> {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
-        receive_released(self, sink)
-    }
-
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         self.look(Point::Other);
         if !matches!(self.state, State::Alive) {
             return 0;
         }
         let tally = &mut self.tally;
-        let received = self.inner.receive_typed(&mut |received| {
+        let received = self.inner.receive(&mut |received| {
             match &received {
-                Arrival::Message(_, packet) => tally.hear(&packet.payload),
-                Arrival::Frame(frame) => tally.see(frame),
-                Arrival::PeerHint(_) => {}
+                Received::Message(_, envelope) => tally.hear(&envelope.message),
+                Received::Frame(frame) => tally.see(frame),
+                Received::PeerHint(_) => {}
             }
             sink(received);
         });

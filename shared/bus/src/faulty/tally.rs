@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::internal::{Ack, Payload, Request, Verdict};
-use lamma_protocol::{AgentId, Epoch, Frame, Node};
+use lamma_protocol::message::{Ack, Request, Verdict};
+use lamma_protocol::{AgentId, Epoch, Frame, Message, Node};
 
 use super::Grip;
 
@@ -83,9 +83,9 @@ impl Tally {
         self.under_way || self.progress > 0
     }
 
-    pub(super) fn hear(&mut self, message: &Payload) {
-        self.under_way |= matches!(message, Payload::Request(..) | Payload::ExecutorReport { .. });
-        let Payload::Ack(_, Ack { epoch, step, verdict }) = message else { return };
+    pub(super) fn hear(&mut self, message: &Message) {
+        self.under_way |= matches!(message, Message::Request(..) | Message::ExecutorReport { .. });
+        let Message::Ack(_, Ack { epoch, step, verdict }) = message else { return };
         if *epoch != self.epoch {
             return;
         }

@@ -14,7 +14,6 @@ use super::services::{Handle, check_open_files};
 use super::sweep::is_owned;
 use super::writer::{Content, Writer};
 use super::{OpenError, Scope};
-use crate::typed::{Arrival, receive_released};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
 /// The endpoint of one node, or of all robots of one seat, over shared memory. It stays in the thread that
@@ -248,10 +247,6 @@ impl Bus for Endpoint {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
-        receive_released(self, sink)
-    }
-
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         // For who looks without waiting.
         self.hear();
         let mut lost = Vec::new();
@@ -289,8 +284,7 @@ impl Bus for Endpoint {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::{Packet, Payload};
-    use lamma_protocol::{AgentId, Revision};
+    use lamma_protocol::{AgentId, Envelope, Message, Revision};
 
     use super::*;
     use crate::iceoryx::Run;
@@ -298,15 +292,15 @@ mod tests {
     const ROBOTS: u16 = 200;
 
     fn wake(simulator: &mut Endpoint, agent: u16, version: u64) {
-        let payload = Payload::Wake(AgentId(agent), version);
-        let packet = Packet { revision: Revision { incarnation: 0, number: version }, payload };
-        simulator.publish_typed(packet.payload.topic(), &packet).unwrap();
+        let message = Message::Wake(AgentId(agent), version);
+        let envelope = Envelope { revision: Revision { incarnation: 0, number: version }, message };
+        simulator.publish(envelope.message.topic(), &envelope).unwrap();
     }
 
     fn versions(worker: &mut Endpoint) -> Vec<u64> {
         let mut versions = Vec::new();
-        worker.receive_typed(&mut |arrival| {
-            if let Arrival::Message(_, Packet { payload: Payload::Wake(_, version), .. }) = arrival {
+        worker.receive(&mut |arrival| {
+            if let Received::Message(_, Envelope { message: Message::Wake(_, version), .. }) = arrival {
                 versions.push(version);
             }
         });

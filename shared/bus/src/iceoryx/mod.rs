@@ -37,18 +37,15 @@ use std::path::PathBuf;
 use lamma_protocol::Node;
 use thiserror::Error;
 
-#[doc(hidden)]
 pub use address_space::{address_space_limit, spare_by_address_space};
 pub use endpoint::Endpoint;
 pub use run::Run;
 pub use scope::{Scope, ScopeParseError};
-#[doc(hidden)]
 pub use seats::{MOST_APART, Seats};
 pub use services::team_by_open_files;
 pub use space::{FULL, Mib, Space, is_full};
 #[cfg(feature = "zenoh")]
 pub(crate) use sweep::Claim;
-#[doc(hidden)]
 pub use sweep::sweep_if_stale;
 pub use sweep::{SweepError, left_over, stale, sweep, sweep_stale};
 

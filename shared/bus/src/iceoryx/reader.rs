@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use iceoryx2::identifiers::UniquePublisherId;
 use iceoryx2::port::subscriber::Subscriber;
-use lamma_protocol::internal::{Packet, decode};
-use lamma_protocol::{Frame, Topic};
+use lamma_protocol::codec::decode;
+use lamma_protocol::{Envelope, Frame, Topic};
 
 use super::OpenError;
 use super::batch::messages;
@@ -13,8 +13,7 @@ use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::services::{Handle, depth};
 use super::variant::Ipc;
-use crate::Inbox;
-use crate::typed::Arrival;
+use crate::{Inbox, Received};
 
 /// How often a look at one service may find something newer before the others have their turn, beside what
 /// its buffers hold.
@@ -57,7 +56,7 @@ impl Reader {
     pub(super) fn receive(
         &mut self,
         inbox: &mut Inbox,
-        sink: &mut dyn FnMut(Arrival<'_>),
+        sink: &mut dyn FnMut(Received<'_>),
         lost: &mut Vec<Party>,
     ) -> usize {
         self.news = false;
@@ -65,13 +64,17 @@ impl Reader {
             return usize::from(receive_frame(port, inbox, sink));
         }
         let newest = self.newest_messages(inbox, lost).into_iter();
-        newest.map(|(topic, packet)| usize::from(inbox.take_packet(topic, *packet, sink))).sum()
+        newest.map(|(topic, envelope)| usize::from(inbox.take_envelope(topic, *envelope, sink))).sum()
     }
 
     /// The newest message of each topic. There is more than one only where a publisher has been followed by
     /// another, or speaks for many: the revision tells which is newer.
-    fn newest_messages(&mut self, inbox: &mut Inbox, lost: &mut Vec<Party>) -> BTreeMap<Topic, Box<Packet>> {
-        let mut newest: BTreeMap<Topic, Box<Packet>> = BTreeMap::new();
+    fn newest_messages(
+        &mut self,
+        inbox: &mut Inbox,
+        lost: &mut Vec<Party>,
+    ) -> BTreeMap<Topic, Box<Envelope>> {
+        let mut newest: BTreeMap<Topic, Box<Envelope>> = BTreeMap::new();
         let ReaderPort::Bytes(port) = &self.port else { return newest };
         let blame = self.line.any_topic();
         for taken in 0.. {
@@ -101,8 +104,8 @@ impl Reader {
                     lost.extend(self.layout.party(topic.publisher()));
                 }
                 match decode(topic, bytes) {
-                    Ok(packet) if newest.get(&topic).is_none_or(|n| n.revision <= packet.revision) => {
-                        newest.insert(topic, Box::new(packet));
+                    Ok(envelope) if newest.get(&topic).is_none_or(|n| n.revision <= envelope.revision) => {
+                        newest.insert(topic, Box::new(envelope));
                     }
                     Ok(_) => {}
                     Err(error) => {
@@ -131,7 +134,7 @@ fn is_gap(numbers: &mut Vec<(UniquePublisherId, u64)>, publisher: UniquePublishe
 fn receive_frame(
     port: &Subscriber<Ipc, [u64], Head>,
     inbox: &mut Inbox,
-    sink: &mut dyn FnMut(Arrival<'_>),
+    sink: &mut dyn FnMut(Received<'_>),
 ) -> bool {
     let mut newest = None;
     for _ in 0..PATIENCE {

@@ -44,13 +44,11 @@ impl Run {
     }
 
     /// As [`Run::create_seated`], with room for `spare` more robots, a process each; see [`Run::admit`].
-    #[doc(hidden)]
-    pub fn create_growing(agents: u16, per_seat: u16, spare: u16) -> Result<Run, OpenError> {
+    pub(crate) fn create_growing(agents: u16, per_seat: u16, spare: u16) -> Result<Run, OpenError> {
         Run::create_with_seats(agents, Seats::of(per_seat), spare)
     }
 
     /// As [`Run::create_growing`], for seats that need not be equally large.
-    #[doc(hidden)]
     pub fn create_with_seats(agents: u16, sharing: Seats, spare: u16) -> Result<Run, OpenError> {
         let all = agents.saturating_add(spare);
         let layout = Layout { agents: all, sharing, spare: all - agents };
@@ -76,7 +74,6 @@ impl Run {
     }
 
     /// Creates the services of the spare seats up to this robot's. Call it before the robot's process starts.
-    #[doc(hidden)]
     pub fn admit(&mut self, agent: AgentId) -> Result<(), OpenError> {
         let layout = self.claim.scope.layout();
         if agent.0 >= layout.agents {
@@ -109,13 +106,11 @@ impl Run {
     }
 
     /// In place of [`Run::bury_the_dead`]: call it before the dead are started again, and [`Run::poll_cleanup`] afterwards.
-    #[doc(hidden)]
     pub fn note_deaths(&self, count: usize) {
         self.background().note_deaths(self.scope(), count);
     }
 
     /// Has another thread free what the noted dead hold. Call it regularly.
-    #[doc(hidden)]
     pub fn poll_cleanup(&self) {
         self.background().poll(self.scope());
     }

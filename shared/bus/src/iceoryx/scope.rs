@@ -39,12 +39,6 @@ impl Scope {
         self.layout
     }
 
-    /// The robots that one process hosts, for each such process: one each, unless the run was created with
-    /// more to a seat.
-    pub fn seats(&self) -> Vec<Range<u16>> {
-        (0..self.layout().seats()).map(|s| self.layout().agents_of(s)).collect()
-    }
-
     /// The robots that are hosted where this one is.
     pub fn seat_mates(&self, agent: AgentId) -> Range<u16> {
         self.layout.agents_of(self.layout.seat_of(agent))
@@ -61,7 +55,6 @@ impl Scope {
     }
 
     /// Whether somebody has removed the run's files, as systemd does at a logout. Its processes go on, but none can join.
-    #[doc(hidden)]
     pub fn is_removed(&self) -> bool {
         !Scope::owner_file(&self.tag).exists() || !self.root.exists()
     }

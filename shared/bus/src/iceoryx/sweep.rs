@@ -203,7 +203,6 @@ pub fn sweep_stale() -> Result<Vec<String>, SweepError> {
 }
 
 /// Removes the run with this tag if its owner has died, and says whether it has.
-#[doc(hidden)]
 pub fn sweep_if_stale(tag: &str) -> Result<bool, SweepError> {
     let Some(remains) = is_tag(tag).then(|| Remains::of(tag)).flatten() else { return Ok(false) };
     sweep_tag(tag, &remains.roots).map(|()| true)

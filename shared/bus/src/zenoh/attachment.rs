@@ -1,7 +1,7 @@
 //! What a sample's attachment says: a stamp alone, or followed by the label of a part or the header of a link.
 
-use lamma_protocol::Topic;
-use lamma_protocol::internal::{LinkHeader, decode_header, encode_header};
+use lamma_protocol::codec::{decode_value, encode_value};
+use lamma_protocol::{LinkHeader, Topic};
 
 use super::keys::Stamp;
 use super::parts::Label;
@@ -28,7 +28,7 @@ impl Attachment {
             Attachment::Part(label) => label.to_bytes(),
             Attachment::Linked(stamp, header) => {
                 let mut bytes = stamp.to_bytes().to_vec();
-                encode_header(&(rank(topic), header), &mut bytes);
+                encode_value(&(rank(topic), header), &mut bytes);
                 bytes
             }
         }
@@ -44,7 +44,7 @@ impl Attachment {
         if let Some(label) = Label::from_bytes(bytes) {
             return Ok(Attachment::Part(label));
         }
-        let (sent_on, header): ((u32, u8), _) = decode_header(rest).ok_or(Unreadable::Foreign)?;
+        let (sent_on, header): ((u32, u8), _) = decode_value(rest).ok_or(Unreadable::Foreign)?;
         if sent_on == rank(topic) {
             Ok(Attachment::Linked(stamp, header))
         } else {
@@ -70,8 +70,7 @@ pub(super) fn rank(topic: Topic) -> (u32, u8) {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::Link;
-    use lamma_protocol::{AgentId, Tick};
+    use lamma_protocol::{AgentId, Link, Tick};
 
     use super::*;
 

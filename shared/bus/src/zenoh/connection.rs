@@ -115,7 +115,7 @@ impl Connection {
     }
 
     /// Another connection of the same node. Its peers see no difference.
-    pub fn reopen(&self, mailbox: &Arc<Mailbox>) -> Result<Connection, OpenError> {
+    pub(crate) fn reopen(&self, mailbox: &Arc<Mailbox>) -> Result<Connection, OpenError> {
         // The node's event loop stands still meanwhile.
         let join = Join { patience: PATIENCE, ..self.join.clone() };
         let mut new = Connection::open(&join, self.node, self.opened, mailbox)?;
@@ -123,7 +123,7 @@ impl Connection {
         Ok(new)
     }
 
-    pub fn unsubscribe(&mut self, topic: Topic) {
+    pub(crate) fn unsubscribe(&mut self, topic: Topic) {
         self.subscribers.remove(&self.keys.topic(topic));
     }
 

@@ -9,16 +9,17 @@ use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use lamma_protocol::internal::{Interest, LinkHeader, Note, Packet, Payload, Views, encode};
-use lamma_protocol::{Awaits, Frame, Node, Tick, Topic};
+use lamma_protocol::codec::encode;
+use lamma_protocol::{
+    Awaits, Envelope, Frame, Interest, LinkHeader, Message, Node, Note, Tick, Topic, Views,
+};
 
 use super::attachment::rank;
 use super::connection::Connection;
 use super::keys::Stamp;
 use super::mailbox::{Content, Mail, Mailbox, words};
-use super::outbox::{Kind, Message, Outbox, reverse};
+use super::outbox::{self, Kind, Outbox, reverse};
 use super::{Join, OpenError, config, validity};
-use crate::typed::{Arrival, receive_released};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
 /// The least time between two new connections, in milliseconds.
@@ -88,7 +89,7 @@ impl Endpoint {
 
     fn send(&mut self, topic: Topic, bytes: Vec<u8>, kind: Kind) -> Result<(), PublishError> {
         self.inbox.stats.published += 1;
-        let message = Message { number: self.inbox.stats.published, bytes: bytes.into() };
+        let message = outbox::Message { number: self.inbox.stats.published, bytes: bytes.into() };
         let Some(outgoing) = self.outbox.publish(self.tick(), topic, message, kind) else { return Ok(()) };
         self.connection.send(outgoing).map_err(|e| PublishError::Transport { topic, reason: e.to_string() })
     }
@@ -147,7 +148,7 @@ impl Endpoint {
         topic: Topic,
         stamp: Stamp,
         bytes: &[u8],
-        sink: &mut dyn FnMut(Arrival<'_>),
+        sink: &mut dyn FnMut(Received<'_>),
     ) -> bool {
         let is_read = match topic {
             Topic::Frame => match words(bytes) {
@@ -194,9 +195,9 @@ fn now() -> u64 {
     u64::try_from(since.as_micros()).unwrap_or(u64::MAX)
 }
 
-fn kind(topic: Topic, payload: &Payload) -> Kind {
+fn kind(topic: Topic, message: &Message) -> Kind {
     match topic {
-        _ if payload.is_shown_by_a_frame() => Kind::Quiet,
+        _ if message.is_shown_by_a_frame() => Kind::Quiet,
         // A restarted robot can use a refusal only once it has its steps again.
         Topic::Report(_) | Topic::Request(_) | Topic::Ack(_) => Kind::Recurring,
         _ => Kind::State,
@@ -213,10 +214,10 @@ impl Bus for Endpoint {
         self.send(topic, bytes.to_vec(), Kind::Opaque)
     }
 
-    fn publish_typed(&mut self, topic: Topic, packet: &Packet) -> Result<(), PublishError> {
-        let bytes = encode(packet).map_err(|source| PublishError::Encode { topic, source })?;
+    fn publish(&mut self, topic: Topic, envelope: &Envelope) -> Result<(), PublishError> {
+        let bytes = encode(envelope).map_err(|source| PublishError::Encode { topic, source })?;
         crate::check_bytes(self.node, topic, self.agents, &bytes)?;
-        self.send(topic, bytes, kind(topic, &packet.payload))
+        self.send(topic, bytes, kind(topic, &envelope.message))
     }
 
     fn publish_frame(&mut self, words: &[u64]) -> Result<(), PublishError> {
@@ -229,7 +230,7 @@ impl Bus for Endpoint {
     fn follow(&mut self, interest: &dyn Fn() -> Option<Interest>) {
         let (Node::Robot(agent), Some(interest)) = (self.node, interest()) else { return };
         let now = self.tick();
-        // Without an offer, the other end may be of an earlier release, or another program.
+        // Without an offer, the other end may be another program.
         let offers = self.mailbox.take_offers();
         if offers.contains(&Node::Coordinator) {
             self.outbox.open_link(now, Topic::Report(agent), self.opened);
@@ -247,10 +248,6 @@ impl Bus for Endpoint {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
-        receive_released(self, sink)
-    }
-
-    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         let Mail { mut news, headers, left, misdelivered } = self.mailbox.take();
         let asking =
             Vec::from_iter(headers.iter().filter(|(_, (_, it))| it.wants_receipt).map(|(topic, _)| *topic));
@@ -281,7 +278,7 @@ impl Bus for Endpoint {
         }
         for node in left {
             if let Node::Robot(agent) = node {
-                sink(Arrival::PeerHint(agent));
+                sink(Received::PeerHint(agent));
                 count += 1;
             }
         }
@@ -324,7 +321,7 @@ impl Drop for Endpoint {
 #[cfg(test)]
 mod tests {
     use lamma_protocol::frame::write_frame;
-    use lamma_protocol::internal::{Directive, Order};
+    use lamma_protocol::message::{Directive, Order};
     use lamma_protocol::{AgentId, Epoch, FrameHeader, Revision};
 
     use super::*;
@@ -351,16 +348,14 @@ mod tests {
             while !is_done(robot.stats()) {
                 assert!(Instant::now() < end, "{:?}", robot.stats());
                 sender.wait(Some(Duration::from_millis(10))).unwrap();
-                robot.receive_typed(&mut |_| {});
+                robot.receive(&mut |_| {});
             }
         };
         let frame = write_frame(&FrameHeader::default(), &[]).into_iter().flat_map(u64::to_le_bytes);
         simulator.send(Topic::Directive(agent), frame.collect(), Kind::Opaque).unwrap();
         until(&mut simulator, |stats| stats.refused == 1);
-        let payload = Payload::Directive(agent, Directive { epoch: Epoch(1), order: Order::Stand });
-        coordinator
-            .publish_typed(payload.topic(), &Packet { revision: Revision::default(), payload })
-            .unwrap();
+        let message = Message::Directive(agent, Directive { epoch: Epoch(1), order: Order::Stand });
+        coordinator.publish(message.topic(), &Envelope { revision: Revision::default(), message }).unwrap();
         until(&mut coordinator, |stats| stats.received == 1);
         assert!(robot.may_reopen_at > Tick(0), "it renews its session");
     }

@@ -32,7 +32,7 @@ impl Stamp {
     }
 
     /// From the bytes of an attachment; None if it is none of ours.
-    pub fn from_bytes(bytes: &[u8]) -> Option<Stamp> {
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Stamp> {
         let (session, number) = bytes.split_first_chunk::<8>()?;
         Some(Stamp {
             session: u64::from_le_bytes(*session),
@@ -69,7 +69,7 @@ impl Keys {
     }
 
     /// The topic published at `key`.
-    pub fn topic_of(&self, key: &str) -> Option<Topic> {
+    pub(crate) fn topic_of(&self, key: &str) -> Option<Topic> {
         key.strip_prefix(&self.prefix)?.parse().ok()
     }
 
@@ -90,11 +90,11 @@ impl Keys {
     }
 
     /// The token of a session of `node`.
-    pub fn live(&self, node: Node, session: u64) -> String {
+    pub(crate) fn live(&self, node: Node, session: u64) -> String {
         format!("{}live/{node}/{session}", self.prefix)
     }
 
-    /// A further token, by which the coordinator or the simulator offers links. Earlier releases ignore it.
+    /// A further token, by which the coordinator or the simulator offers links.
     pub(super) fn offer_of_links(&self, node: Node) -> String {
         format!("{}live/{node}/links", self.prefix)
     }
@@ -115,7 +115,7 @@ impl Keys {
     }
 
     /// The node, and its session, whose token has this key.
-    pub fn node_of_token(&self, key: &str) -> Option<(Node, u64)> {
+    pub(crate) fn node_of_token(&self, key: &str) -> Option<(Node, u64)> {
         let (node, session) = key.strip_prefix(&self.prefix)?.strip_prefix("live/")?.split_once('/')?;
         let node = match node {
             "supervisor" => Node::Supervisor,
@@ -132,7 +132,7 @@ impl Keys {
     }
 
     /// What any node asks.
-    pub fn sync_of_any(&self) -> String {
+    pub(crate) fn sync_of_any(&self) -> String {
         self.key("sync/*")
     }
 }

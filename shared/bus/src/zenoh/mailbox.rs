@@ -8,8 +8,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::task::Wake;
 use std::time::{Duration, Instant};
 
-use lamma_protocol::internal::LinkHeader;
-use lamma_protocol::{Awaits, Frame, Node, Topic, codec};
+use lamma_protocol::{Awaits, Frame, LinkHeader, Node, Topic, codec};
 
 use super::keys::Stamp;
 

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::internal::{Link, LinkHeader, is_same_payload};
-use lamma_protocol::{Node, Tick, Topic};
+use lamma_protocol::codec::is_same_message;
+use lamma_protocol::{Link, LinkHeader, Node, Tick, Topic};
 use zenoh::bytes::ZBytes;
 
 /// The first and the longest pause before a message without a link is repeated. Shorter pauses recover sooner from a
@@ -109,7 +109,7 @@ impl Outbox {
         let leaves_now = self.update(topic, |channel| {
             let is_repeated = channel.message.as_ref().is_some_and(|last| {
                 let (last, new) = (last.bytes.to_bytes(), message.bytes.to_bytes());
-                if topic == Topic::Frame { last == new } else { is_same_payload(&last, &new) }
+                if topic == Topic::Frame { last == new } else { is_same_message(&last, &new) }
             });
             let number = channel.message.insert(message).number;
             match (&mut channel.schedule, is_repeated, kind) {
@@ -130,7 +130,7 @@ impl Outbox {
     }
 
     /// Gives the topic a link, unless it has one.
-    pub fn open_link(&mut self, now: Tick, topic: Topic, session: u64) {
+    pub(crate) fn open_link(&mut self, now: Tick, topic: Topic, session: u64) {
         if self.link(topic).is_some() {
             return;
         }
@@ -143,11 +143,11 @@ impl Outbox {
         });
     }
 
-    pub fn close_link(&mut self, topic: Topic) {
+    pub(crate) fn close_link(&mut self, topic: Topic) {
         self.update(topic, |channel| channel.schedule = Schedule::Backoff(Backoff::default()));
     }
 
-    pub fn link(&self, topic: Topic) -> Option<&Link> {
+    pub(crate) fn link(&self, topic: Topic) -> Option<&Link> {
         match &self.channels.get(&topic)?.schedule {
             Schedule::Link(link) => Some(link),
             Schedule::Backoff(_) => None,
@@ -155,7 +155,7 @@ impl Outbox {
     }
 
     /// Changes the topic's link, if it has one.
-    pub fn with_link<T>(&mut self, topic: Topic, change: impl FnOnce(&mut Link) -> T) -> Option<T> {
+    pub(crate) fn with_link<T>(&mut self, topic: Topic, change: impl FnOnce(&mut Link) -> T) -> Option<T> {
         self.update(topic, |channel| match &mut channel.schedule {
             Schedule::Link(link) => Some(change(link)),
             Schedule::Backoff(_) => None,
@@ -163,7 +163,7 @@ impl Outbox {
     }
 
     /// Sends again what a node reads that has just joined.
-    pub fn welcome(&mut self, now: Tick, node: Node, session: u64) {
+    pub(crate) fn welcome(&mut self, now: Tick, node: Node, session: u64) {
         for topic in Vec::from_iter(self.channels.keys().copied().filter(|topic| topic.read_by(node))) {
             self.update(topic, |channel| match &mut channel.schedule {
                 Schedule::Link(link) => link.welcome(now, session),
@@ -186,11 +186,11 @@ impl Outbox {
         }
     }
 
-    pub fn next_due(&self) -> Option<Tick> {
+    pub(crate) fn next_due(&self) -> Option<Tick> {
         self.timers.first().map(|(due, _)| *due)
     }
 
-    pub fn take_due(&mut self, now: Tick) -> Option<Outgoing> {
+    pub(crate) fn take_due(&mut self, now: Tick) -> Option<Outgoing> {
         let (_, topic) = *self.timers.first().filter(|(due, _)| *due <= now)?;
         Some(self.take(now, topic))
     }
@@ -216,17 +216,19 @@ impl Outbox {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::{Packet, Payload, encode};
-    use lamma_protocol::{AgentId, Revision};
+    use lamma_protocol::codec::encode;
+    use lamma_protocol::{AgentId, Envelope, Revision};
 
     use super::*;
 
     const TOPIC: Topic = Topic::Ack(AgentId(0));
 
     fn message(number: u64) -> Message {
-        let packet =
-            Packet { revision: Revision { incarnation: 0, number }, payload: Payload::Wake(AgentId(0), 1) };
-        Message { number, bytes: encode(&packet).unwrap().into() }
+        let envelope = Envelope {
+            revision: Revision { incarnation: 0, number },
+            message: lamma_protocol::Message::Wake(AgentId(0), 1),
+        };
+        Message { number, bytes: encode(&envelope).unwrap().into() }
     }
 
     /// The samples for a message that its machine repeats 300 times in 30 s.

@@ -23,12 +23,12 @@ pub(super) struct Label {
 
 impl Label {
     /// As the bytes of an attachment.
-    pub fn to_bytes(self) -> Vec<u8> {
+    pub(crate) fn to_bytes(self) -> Vec<u8> {
         [&self.stamp.to_bytes()[..], &self.index.to_le_bytes(), &self.count.to_le_bytes()].concat()
     }
 
     /// None unless the attachment is that of a part of a message within the size limit.
-    pub fn from_bytes(bytes: &[u8]) -> Option<Label> {
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Label> {
         let (rest, count) = bytes.split_last_chunk()?;
         let (stamp, index) = rest.split_last_chunk()?;
         let (index, count) = (u16::from_le_bytes(*index), u16::from_le_bytes(*count));

@@ -10,7 +10,8 @@ use lamma_bus::bridge::{Away, Bridge};
 use lamma_bus::driver::Stop;
 use lamma_bus::inproc::{Hub, Inproc};
 use lamma_bus::{Bus, Received};
-use lamma_protocol::message::{Act, Command, Request};
+use lamma_protocol::message::Step;
+use lamma_protocol::message::{Act, Request};
 use lamma_protocol::{
     AgentId, Envelope, Epoch, FrameHeader, Message, Node, Revision, StepIndex, Topic, frame,
 };
@@ -27,7 +28,8 @@ fn words(version: u64) -> Vec<u64> {
 
 fn request(agent: u16, number: u64) -> (Topic, Envelope) {
     let act = Act { action: "Wait".into(), args: vec![] };
-    let message = Message::Request(Request { epoch: Epoch(1), step: StepIndex(0), act, gates: vec![] });
+    let message =
+        Message::Request(AgentId(agent), Request::new(Epoch(1), StepIndex(0), Step::new(act, Vec::new())));
     (Topic::Request(AgentId(agent)), Envelope { revision: Revision { incarnation: 0, number }, message })
 }
 
@@ -95,7 +97,7 @@ fn what_is_said_on_one_host_is_heard_on_the_other() {
             });
         }
         let revision = Revision { incarnation: 0, number: 1 };
-        let message = Message::Command(Command { lost: vec![], stop: true });
+        let message = Message::Stop(Default::default());
         supervisor.publish(Topic::Command, &Envelope { revision, message }).unwrap();
         for robot in &mut robots {
             until(robot, |r| matches!(r, Received::Message(Topic::Command, _)));

@@ -7,8 +7,9 @@ use std::time::Instant;
 use lamma_bus::driver::{DriverError, End, Settings, Stop, Worker, drive};
 use lamma_bus::iceoryx::{Endpoint, Run};
 use lamma_bus::inproc::Hub;
-use lamma_bus::{Bus, Received, trace};
-use lamma_protocol::message::{Command, Grant};
+use lamma_bus::{Bus, Received};
+use lamma_protocol::message::Grant;
+use lamma_protocol::message::Liveness;
 use lamma_protocol::{
     AgentId, Epoch, Input, JobId, Machine, Message, Node, Output, Revision, Tick, Topic, frame,
 };
@@ -61,8 +62,18 @@ fn worker() -> Worker<&'static str, String> {
     })
 }
 
+/// Drives the machine as the bus's own node.
+fn run<M: Machine<Job = &'static str, Done = String>>(
+    machine: M,
+    bus: &mut dyn Bus,
+    settings: Settings<'_>,
+    workers: Vec<Worker<&'static str, String>>,
+) -> Result<End, DriverError> {
+    drive(&mut [(bus.node(), machine)], bus, settings, workers, None)
+}
+
 fn grant() -> Message {
-    Message::Grant(Grant { epoch: Epoch(1), lost: vec![] })
+    Message::from(Grant { epoch: Epoch(1), lost: vec![] })
 }
 
 fn coordinator() -> lamma_bus::inproc::Inproc {
@@ -75,9 +86,9 @@ fn revisions_are_added_and_rise_within_the_incarnation() {
     let mut simulator = hub.open(Node::Simulator).unwrap();
     let mut bus = hub.open(Node::Coordinator).unwrap();
     let start = vec![Output::Publish(Topic::Grant, grant()), Output::Publish(Topic::Grant, grant())];
-    let mut machine = script([start, vec![Output::Finish]].concat(), |_| vec![]);
+    let machine = script([start, vec![Output::Finish]].concat(), |_| vec![]);
     let settings = Settings { incarnation: 4, ..Settings::default() };
-    assert_eq!(drive(&mut machine, &mut bus, settings, vec![]).unwrap(), End::Finished);
+    assert_eq!(run(machine, &mut bus, settings, vec![]).unwrap(), End::Finished);
     let mut seen = None;
     simulator.receive(&mut |r| {
         if let Received::Message(Topic::Grant, envelope) = r {
@@ -94,7 +105,7 @@ fn messages_frames_timeouts_and_answers_reach_the_machine() {
     let mut simulator = hub.open(Node::Simulator).unwrap();
     let envelope = lamma_protocol::Envelope {
         revision: Revision::default(),
-        message: Message::Command(Command { lost: vec![AgentId(0)], stop: false }),
+        message: Message::Liveness(Liveness { dead: [AgentId(0)].into(), ..Liveness::default() }),
     };
     supervisor.publish(Topic::Command, &envelope).unwrap();
     simulator.publish_frame(&frame::write_frame(&Default::default(), &[])).unwrap();
@@ -111,19 +122,14 @@ fn messages_frames_timeouts_and_answers_reach_the_machine() {
     });
     machine.timeout = Some(Tick(2_000));
     let mut bus = hub.open(Node::Coordinator).unwrap();
-    let mut trace = trace::Writer::new(Vec::new());
-    let record = Some(Box::new(|tick, node, input: &Input<'_, String>| trace.record(tick, node, input)) as _);
-    let settings = Settings { record, ..Settings::default() };
-    assert_eq!(drive(&mut machine, &mut bus, settings, vec![worker()]).unwrap(), End::Finished);
-    let trace = String::from_utf8(trace.finish().unwrap()).unwrap();
-    assert_eq!(trace.lines().count(), 4, "every input is one line:\n{trace}");
-    assert!(trace.contains(r#""input":{"done":{"job":1,"answer":"work"}}"#), "{trace}");
+    let settings = Settings::default();
+    assert_eq!(run(machine, &mut bus, settings, vec![worker()]).unwrap(), End::Finished);
 }
 
 #[test]
 fn a_panicking_job_is_an_orderly_error() {
-    let mut machine = script(vec![Output::Spawn(JobId(7), "panic")], |_| vec![]);
-    let error = drive(&mut machine, &mut coordinator(), Settings::default(), vec![worker()]).unwrap_err();
+    let machine = script(vec![Output::Spawn(JobId(7), "panic")], |_| vec![]);
+    let error = run(machine, &mut coordinator(), Settings::default(), vec![worker()]).unwrap_err();
     assert!(
         matches!(&error, DriverError::JobPanicked { job: 7, message, .. } if message == "boom"),
         "{error}"
@@ -139,11 +145,11 @@ fn a_cancelled_answer_is_dropped() {
         Output::Cancel(JobId(2)),
         Output::Spawn(JobId(3), "wanted"),
     ];
-    let mut machine = script(start, |input| match input {
+    let machine = script(start, |input| match input {
         Input::Done(JobId(3), _) => vec![Output::Finish],
         other => panic!("unexpected {other:?}"),
     });
-    let end = drive(&mut machine, &mut coordinator(), Settings::default(), vec![worker()]).unwrap();
+    let end = run(machine, &mut coordinator(), Settings::default(), vec![worker()]).unwrap();
     assert_eq!(end, End::Finished);
 }
 
@@ -152,11 +158,11 @@ fn a_stop_ends_a_sleeping_driver_and_its_jobs() {
     let stop = Stop::default();
     let settings = Settings { stop: stop.clone(), start: Instant::now(), ..Settings::default() };
     let started = AtomicBool::new(false);
-    let mut machine = script(vec![Output::Spawn(JobId(1), "cancel")], |_| vec![]);
+    let machine = script(vec![Output::Spawn(JobId(1), "cancel")], |_| vec![]);
     std::thread::scope(|scope| {
         let driver = scope.spawn(|| {
             started.store(true, Ordering::Release);
-            drive(&mut machine, &mut coordinator(), settings, vec![worker()])
+            run(machine, &mut coordinator(), settings, vec![worker()])
         });
         while !started.load(Ordering::Acquire) {
             std::thread::yield_now();
@@ -168,8 +174,8 @@ fn a_stop_ends_a_sleeping_driver_and_its_jobs() {
 
 #[test]
 fn publishing_elsewhere_is_an_error_that_names_both() {
-    let mut machine = script(vec![Output::Publish(Topic::Command, grant())], |_| vec![]);
-    let error = drive(&mut machine, &mut coordinator(), Settings::default(), vec![]).unwrap_err();
+    let machine = script(vec![Output::Publish(Topic::Command, grant())], |_| vec![]);
+    let error = run(machine, &mut coordinator(), Settings::default(), vec![]).unwrap_err();
     let text = error.to_string();
     assert!(text.contains("coordinator") && text.contains("supervisor"), "{text}");
 }
@@ -182,31 +188,31 @@ fn of_several_frames_at_once_the_last_is_published() {
     let words =
         |version| frame::write_frame(&lamma_protocol::FrameHeader { version, ..Default::default() }, &[]);
     let frames = (1..=3).map(|v| Output::PublishFrame(words(v))).chain([Output::Finish]).collect();
-    drive(&mut script(frames, |_| vec![]), &mut bus, Settings::default(), vec![]).unwrap();
+    run(script(frames, |_| vec![]), &mut bus, Settings::default(), vec![]).unwrap();
     assert_eq!(bus.stats().published, 1);
     robot.receive(&mut |r| assert!(matches!(r, Received::Frame(f) if f.version() == 3)));
 }
 
 /// One machine grants, the other shows it in a frame, the first has seen it.
 fn grant_and_frame(simulator: &mut dyn Bus, stop: Stop) {
-    let mut arbiter = script(vec![], |input| match input {
+    let arbiter = script(vec![], |input| match input {
         Input::Message(Topic::Grant, envelope) => {
-            let Message::Grant(grant) = envelope.message else { unreachable!() };
+            let Message::Control { grant, .. } = envelope.message else { unreachable!() };
             let header = lamma_protocol::FrameHeader { epoch: grant.epoch, ..Default::default() };
             vec![Output::PublishFrame(frame::write_frame(&header, &[]))]
         }
         _ => vec![],
     });
     let settings = Settings { stop, ..Settings::default() };
-    drive(&mut arbiter, simulator, settings, vec![]).unwrap();
+    run(arbiter, simulator, settings, vec![]).unwrap();
 }
 
 fn grant_until_seen(bus: &mut dyn Bus) {
-    let mut coordinator = script(vec![Output::Publish(Topic::Grant, grant())], |input| match input {
+    let coordinator = script(vec![Output::Publish(Topic::Grant, grant())], |input| match input {
         Input::Frame(frame) if frame.epoch() == Epoch(1) => vec![Output::Finish],
         _ => vec![],
     });
-    assert_eq!(drive(&mut coordinator, bus, Settings::default(), vec![]).unwrap(), End::Finished);
+    assert_eq!(run(coordinator, bus, Settings::default(), vec![]).unwrap(), End::Finished);
 }
 
 #[test]

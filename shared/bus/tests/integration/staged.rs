@@ -9,7 +9,8 @@ use lamma_bus::faulty::{Board, Grip, Harm, Life, Moment, Plan, StagedBus, Trap, 
 use lamma_bus::inproc::{Hub, Inproc};
 use lamma_bus::{Bus, Received};
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::message::{Ack, Act, Outcome, Refusal, RefusalKind, Request, Verdict};
+use lamma_protocol::message::Step;
+use lamma_protocol::message::{Ack, Act, Cause, Outcome, Refusal, Request, Verdict};
 use lamma_protocol::{AgentId, Envelope, Epoch, FrameHeader, Message, Node, Revision, StepIndex, Topic};
 
 const ROBOT: AgentId = AgentId(0);
@@ -28,9 +29,8 @@ impl Run {
         let folder = std::env::temp_dir().join(format!("lamma-staged-{name}-{}", std::process::id()));
         let hub = Hub::new(1);
         let board = Board::of(&folder).unwrap();
-        let staged = |node, traps| {
-            StagedBus::new(hub.open(node).unwrap(), Plan::default(), 7, traps, board.clone(), Life::Machine)
-        };
+        let staged =
+            |node, traps| StagedBus::new(hub.open(node).unwrap(), 7, traps, board.clone(), Life::Machine);
         Run {
             robot: staged(Node::Robot(ROBOT), traps),
             coordinator: staged(Node::Coordinator, Vec::new()),
@@ -61,8 +61,8 @@ impl Run {
     /// The robot asks for a step of an epoch, from 0; true if that reaches the simulator.
     fn asks(&mut self, epoch: u64, step: u32, action: &str) -> bool {
         let act = Act::new(action, ["robot1", "Apple_1"]);
-        let request = Request { epoch: Epoch(epoch), step: StepIndex(step), act, gates: Vec::new() };
-        let envelope = self.envelope(Message::Request(request));
+        let request = Request::new(Epoch(epoch), StepIndex(step), Step::new(act, Vec::new()));
+        let envelope = self.envelope(Message::Request(AgentId(0), request));
         self.robot.publish(Topic::Request(ROBOT), &envelope).unwrap();
         let mut heard = false;
         self.simulator.receive(&mut |received| heard |= matches!(received, Received::Message(..)));
@@ -71,9 +71,9 @@ impl Run {
 
     fn refuses(&mut self, epoch: u64, step: u32) {
         let (step, act) = (StepIndex(step), Act::new("X", ["robot1"]));
-        let refusal = Refusal { step, act, kind: RefusalKind::Precondition, reason: String::new() };
+        let refusal = Refusal { step, act, cause: Cause::Precondition, details: String::new() };
         let ack = Ack { epoch: Epoch(epoch), step, verdict: Verdict::Refused(refusal) };
-        let envelope = self.envelope(Message::Ack(ack));
+        let envelope = self.envelope(Message::Ack(AgentId(0), ack));
         self.simulator.publish(Topic::Ack(ROBOT), &envelope).unwrap();
         self.robot.receive(&mut |_| {});
     }
@@ -164,7 +164,7 @@ fn a_phase_of_the_coordinator_is_known_to_all_and_a_fault_follows_another() {
 fn losses_come_in_bursts_of_the_asked_length_at_the_asked_rate() {
     use lamma_bus::faulty::FaultyBus;
     let hub = Hub::new(1);
-    let plan: Plan = "loss=0.3,burst=4".parse().unwrap();
+    let plan = Plan { loss: 0.3, burst: 4.0, ..Plan::default() };
     let mut bus = FaultyBus::new(hub.open(Node::Robot(ROBOT)).unwrap(), plan, 11);
     let (mut lost, mut runs, mut before) = (0, 0, false);
     const ALL: u64 = 40_000;

@@ -3,7 +3,7 @@
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::TypedName;
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::site::Site;
 use crate::warning::{Warnings, and_more};

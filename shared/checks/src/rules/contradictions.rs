@@ -1,7 +1,7 @@
 //! A check of a world: warns of an action (`Schema`) that is never possible, because it requires a fact and its
 //! negation, or undoes at its start what it requires over all.
 
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::location::Location;
 use crate::schema::{Schema, TestTime, literal};

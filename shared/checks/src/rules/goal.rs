@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term, TypedName};
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::schema::Schema;
 use crate::site::Site;

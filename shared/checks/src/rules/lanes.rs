@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::harm::{Harm, is};
 use crate::positions::{Positions, Role};

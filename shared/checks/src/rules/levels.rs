@@ -6,10 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{ArithmeticOp, AssignOp, Comparison, Condition, Decimal, FunctionTerm, NumericExpr};
-use lamma_pddl::internal::reads;
-use lamma_world::internal::Check;
+use lamma_pddl::{Name, reads};
+use lamma_world::Check;
 
 use crate::harm::Harm;
 use crate::positions::{Placed, Positions};

@@ -2,8 +2,8 @@
 //! or gripper is neither in use nor free.
 
 use lamma_pddl::ast::{Atom, Condition, Term};
-use lamma_pddl::internal::{all, terms};
-use lamma_world::internal::Check;
+use lamma_pddl::{all, terms};
+use lamma_world::Check;
 
 use crate::groups::{Group, Owner};
 use crate::harm::{Harm, is};

@@ -16,7 +16,7 @@ mod surplus;
 mod unused;
 mod values;
 
-use lamma_world::internal::allowed;
+use lamma_world::allowed;
 
 use crate::capacities::capacities;
 use crate::groups::groups;

@@ -1,7 +1,7 @@
 //! A check of a world: seeks a moment within a durative step at which a `Group`'s invariant is broken, because the step
 //! takes its source too late or arrives too early.
 
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::groups::{Group, Owner, Source};
 use crate::harm::{Harm, Moment, is};

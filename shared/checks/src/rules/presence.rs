@@ -5,10 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Comparison, Condition, Term, TypedName};
-use lamma_pddl::internal::{all, terms};
-use lamma_world::internal::Check;
+use lamma_pddl::{Name, all, terms};
+use lamma_world::Check;
 
 use crate::harm::{Harm, is};
 use crate::kinds::KindSet;

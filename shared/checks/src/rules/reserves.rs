@@ -3,7 +3,7 @@
 use lamma_pddl::multi_agent::TeamAgent;
 use lamma_planner::Interpreter;
 use lamma_structure::{Gap, Robot, World, gaps};
-use lamma_world::internal::{Check, idle};
+use lamma_world::{Check, idle};
 
 use crate::site::Site;
 use crate::warning::Warnings;

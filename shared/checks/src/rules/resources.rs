@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, GroundAtom};
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::capacities::Capacity;
 use crate::harm::{Harm, Moment, is};

@@ -6,11 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
-use lamma_pddl::internal::terms;
+use lamma_pddl::{Name, terms};
 use lamma_structure::{Invariant, invariants};
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::positions::{Position, Positions, Role};
 use crate::site::Site;

@@ -6,10 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term};
-use lamma_pddl::internal::all;
-use lamma_world::internal::Check;
+use lamma_pddl::{Name, all};
+use lamma_world::Check;
 
 use crate::groups::{Group, Owner, Source};
 use crate::harm::{Harm, Moment, is};

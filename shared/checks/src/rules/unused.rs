@@ -6,9 +6,8 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
-use lamma_pddl::internal::{reads, terms};
-use lamma_pddl::{Diagnostic, Name};
-use lamma_world::internal::{Check, repairs};
+use lamma_pddl::{Diagnostic, Name, reads, terms};
+use lamma_world::{Check, repairs};
 
 use crate::harm::{Harm, is};
 use crate::location::Location;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{AssignOp, Atom, Condition, FunctionTerm, GroundAtom, Term};
-use lamma_world::internal::Check;
+use lamma_world::Check;
 
 use crate::location::Location;
 use crate::schema::Schema;

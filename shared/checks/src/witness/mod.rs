@@ -5,9 +5,8 @@ mod task;
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Comparison, Condition, Decimal, NumericExpr};
-use lamma_pddl::internal::{all, substitute};
+use lamma_pddl::{Name, all, substitute};
 use lamma_planner::{
     GroundAct, GroundCondition, GroundLimits, Interpreter, Limits, Outcome, SearchOptions, WorldState,
 };

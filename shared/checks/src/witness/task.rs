@@ -9,8 +9,7 @@ use lamma_pddl::ast::{
     Action, Atom, Comparison, Condition, Decimal, Domain, Effect, GroundAtom, Init, NumericExpr, Problem,
     Signature, Term, TypedName,
 };
-use lamma_pddl::internal::{all, terms};
-use lamma_pddl::{Name, durative};
+use lamma_pddl::{Name, all, durative, terms};
 
 use crate::harm::{Harm, Moment, OCCUPANT, is};
 use crate::schema::{Schema, variable};

@@ -95,12 +95,12 @@ impl Traffic {
     }
 
     /// Whether robots wait for a route only because a call's effort has run out.
-    pub fn is_behind(&self) -> bool {
+    pub(crate) fn is_behind(&self) -> bool {
         self.reviewed.is_some()
     }
 
     /// Has all routes checked and timed again before the next search, since some may have become impossible.
-    pub fn invalidate_times(&mut self) {
+    pub(crate) fn invalidate_times(&mut self) {
         self.routed_at = None;
         self.kept_times = None;
     }

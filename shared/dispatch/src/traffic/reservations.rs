@@ -57,27 +57,27 @@ fn time_to_leave(roadmap: &Roadmap, robot: &Robot, place: Place) -> Time {
 
 impl Reservations {
     /// Empties the table, and keeps its memory.
-    pub fn reset(&mut self, roadmap: &Roadmap) {
+    pub(crate) fn reset(&mut self, roadmap: &Roadmap) {
         self.all.resize_with(roadmap.resource_count(), Vec::new);
         self.all.iter_mut().for_each(Vec::clear);
         self.opens.clear();
         self.opens.resize(roadmap.resource_count(), Time::NEG_INFINITY);
     }
 
-    pub fn opens(&self, resource: Resource) -> Time {
+    pub(crate) fn opens(&self, resource: Resource) -> Time {
         self.opens[resource]
     }
 
-    pub fn note_committed_entry(&mut self, resource: Resource, start: Time) {
+    pub(crate) fn note_committed_entry(&mut self, resource: Resource, start: Time) {
         self.opens[resource] = self.opens[resource].max(start);
     }
 
-    pub fn note_committed_exit(&mut self, resource: Resource, until: Time) {
+    pub(crate) fn note_committed_exit(&mut self, resource: Resource, until: Time) {
         self.all[resource].push(Reservation { robot: None, from: Time::NEG_INFINITY, until, rests: false });
     }
 
     /// Takes note that the first step of a robot's route has been committed, so that no later route can go before it.
-    pub fn commit(&mut self, roadmap: &Roadmap, id: RobotId, step: &Step) {
+    pub(crate) fn commit(&mut self, roadmap: &Roadmap, id: RobotId, step: &Step) {
         let Some(link) = step.link() else { return };
         for resource in roadmap.taken(link) {
             self.note_committed_entry(resource, step.start);
@@ -96,7 +96,7 @@ impl Reservations {
         }
     }
 
-    pub fn withdraw(&mut self, roadmap: &Roadmap, id: RobotId, robot: &Robot) {
+    pub(crate) fn withdraw(&mut self, roadmap: &Roadmap, id: RobotId, robot: &Robot) {
         let first = robot.place.into_iter().flat_map(|place| roadmap.resources(place)).copied();
         for resource in first.chain(robot.route.moves().flat_map(|link| roadmap.taken(link))) {
             self.all[resource].retain(|reservation| reservation.robot != Some(id));
@@ -108,14 +108,14 @@ impl Reservations {
     }
 
     /// The robots other than this one whose routes end in a resource.
-    pub fn resting(&self, resource: Resource, id: RobotId) -> impl Iterator<Item = RobotId> {
+    pub(crate) fn resting(&self, resource: Resource, id: RobotId) -> impl Iterator<Item = RobotId> {
         let resting = self.all[resource].iter().filter(|reservation| reservation.rests);
         resting.filter_map(|reservation| reservation.robot).filter(move |&other| other != id)
     }
 
     /// Adds the times at which the other robots leave this one no room in a resource, in no order. Resting robots either
     /// stay, or leave as soon as they can.
-    pub fn full_times(
+    pub(crate) fn full_times(
         &self,
         roadmap: &Roadmap,
         resource: Resource,
@@ -138,7 +138,7 @@ impl Reservations {
     }
 
     /// The resting robots that leave no room for a robot's route.
-    pub fn displaced(&self, roadmap: &Roadmap, id: RobotId, robot: &Robot) -> Vec<RobotId> {
+    pub(crate) fn displaced(&self, roadmap: &Roadmap, id: RobotId, robot: &Robot) -> Vec<RobotId> {
         let mut displaced = Vec::new();
         let mut times = Vec::new();
         for (resource, own) in reservations_of(roadmap, id, robot) {

@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lamma_world::internal::MAX_COORDINATE;
+use lamma_world::MAX_COORDINATE;
 use serde_json::Value;
 
 use crate::error::{LayoutError, Result};
@@ -22,7 +22,7 @@ pub(super) struct Field<'a> {
 }
 
 impl<'a> Field<'a> {
-    pub fn root(value: &'a Value) -> Field<'a> {
+    pub(crate) fn root(value: &'a Value) -> Field<'a> {
         Field::new(value, String::new())
     }
 
@@ -31,7 +31,7 @@ impl<'a> Field<'a> {
     }
 
     /// The member of an object. One that is missing is null.
-    pub fn get(&self, key: &str) -> Field<'a> {
+    pub(crate) fn get(&self, key: &str) -> Field<'a> {
         let member = self.value.as_object().and_then(|members| {
             members.get_key_value(key).or_else(|| members.iter().find(|it| it.0.eq_ignore_ascii_case(key)))
         });
@@ -42,7 +42,7 @@ impl<'a> Field<'a> {
     }
 
     /// The members that nobody has asked for.
-    pub fn unread(&self) -> Vec<(&'a String, &'a Value)> {
+    pub(crate) fn unread(&self) -> Vec<(&'a String, &'a Value)> {
         let read = self.read.borrow();
         self.value.as_object().into_iter().flatten().filter(|(name, _)| !read.contains(name)).collect()
     }
@@ -56,7 +56,7 @@ impl<'a> Field<'a> {
         Field::new(&self.value[index], format!("{}[{index}]", self.path))
     }
 
-    pub fn is_present(&self) -> bool {
+    pub(crate) fn is_present(&self) -> bool {
         !self.value.is_null()
     }
 
@@ -85,7 +85,7 @@ impl<'a> Field<'a> {
         self.text()?.ok_or_else(|| self.needs("an id"))
     }
 
-    pub fn optional_number(&self) -> Result<Option<f64>> {
+    pub(crate) fn optional_number(&self) -> Result<Option<f64>> {
         match self.value {
             Value::Null => Ok(None),
             Value::String(text) if text.trim().is_empty() => Ok(None),
@@ -98,21 +98,21 @@ impl<'a> Field<'a> {
         number.filter(|number| is_in_range(*number)).ok_or_else(|| self.needs(NUMBER))
     }
 
-    pub fn index(&self) -> Result<usize> {
+    pub(crate) fn index(&self) -> Result<usize> {
         let whole = self.number().ok().filter(|number| *number >= 0.0 && number.fract() == 0.0);
         whole.map(|number| number as usize).ok_or_else(|| self.needs("a whole number"))
     }
 
     /// `None` if it is missing.
-    pub fn flag(&self) -> Result<Option<bool>> {
+    pub(crate) fn flag(&self) -> Result<Option<bool>> {
         self.text()?.map(|text| truth(&text).ok_or_else(|| self.needs("true or false"))).transpose()
     }
 
-    pub fn is_true(&self) -> Result<bool> {
+    pub(crate) fn is_true(&self) -> Result<bool> {
         Ok(self.flag()? == Some(true))
     }
 
-    pub fn needs(&self, wanted: &'static str) -> LayoutError {
+    pub(crate) fn needs(&self, wanted: &'static str) -> LayoutError {
         LayoutError::Value { at: self.path.clone(), wanted }
     }
 }

@@ -10,7 +10,7 @@ mod spacing;
 mod unread;
 mod xml;
 
-use lamma_world::internal::Map;
+use lamma_world::Map;
 use serde_json::Value;
 
 use crate::error::Result;

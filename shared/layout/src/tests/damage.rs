@@ -1,6 +1,6 @@
 //! Broken and hostile files.
 
-use lamma_world::internal::{Disconnected, Generator};
+use lamma_world::{Disconnected, Generator};
 
 use super::tools::{CORRIDOR, HALL, RACK, TOWER, edited, options, try_import};
 use crate::import::Options;

@@ -1,6 +1,6 @@
 //! Several fleets in one world, and parking.
 
-use lamma_world::internal::{Disconnected, idle, layout};
+use lamma_world::{Disconnected, idle, layout};
 
 use super::tools::{HALL, RACK, TOWER, Written, edited, options, try_import, written};
 use crate::import::Options;

@@ -1,6 +1,6 @@
 //! What each format's pitfalls become.
 
-use lamma_world::internal::{layout, positions};
+use lamma_world::{layout, positions};
 
 use super::tools::{CORRIDOR, HALL, RACK, TOWER, edited, options, try_import, written};
 use crate::import::Options;

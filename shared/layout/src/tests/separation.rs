@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_world::internal::Generator;
+use lamma_world::Generator;
 
 use crate::error::LayoutError;
 use crate::exclusion::Exclusion;

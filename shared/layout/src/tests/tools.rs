@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_world::World;
-use lamma_world::internal::Disconnected;
+use lamma_world::{Disconnected, World};
 
 use crate::import::{Options, import};
 
@@ -38,7 +37,7 @@ impl Written {
     }
 
     #[track_caller]
-    pub fn lacks(&self, parts: &[&str]) -> &Written {
+    pub(crate) fn lacks(&self, parts: &[&str]) -> &Written {
         parts.iter().for_each(|part| assert!(!self.text.contains(part), "{part} in\n{}", self.text));
         self
     }

@@ -19,7 +19,7 @@ pub(super) struct Move {
 
 impl Move {
     /// The move along the lane with this index, and the objects for its [`Move::equipment`].
-    pub fn along(draft: &Draft, index: usize) -> (Move, Vec<&str>) {
+    pub(crate) fn along(draft: &Draft, index: usize) -> (Move, Vec<&str>) {
         let Lane { from, to, doors, lift, .. } = &draft.site.lanes[index];
         let (names, zones) = (&draft.names, &draft.exclusion.zones.of);
         let crossing = draft.exclusion.crossings.of[index];
@@ -51,7 +51,7 @@ impl Move {
     }
 
     /// Whether it is a drive that needs more than `lane` and `free`.
-    pub fn is_guarded(self) -> bool {
+    pub(crate) fn is_guarded(self) -> bool {
         !self.is_ride && self != Move::default()
     }
 
@@ -60,12 +60,12 @@ impl Move {
     }
 
     /// The predicate that lists its lanes, each with its equipment.
-    pub fn predicate(self) -> String {
+    pub(crate) fn predicate(self) -> String {
         format!("{}{}", if self.is_ride { "shaft" } else { "lane" }, self.suffix())
     }
 
     /// The variables that follow `?from ?to`, with their types.
-    pub fn equipment(self) -> Vec<(String, &'static str)> {
+    pub(crate) fn equipment(self) -> Vec<(String, &'static str)> {
         let mut variables = Vec::from_iter(self.is_ride.then(|| ("?l".to_owned(), "lift")));
         if self.is_landing {
             variables.extend([("?l".to_owned(), "lift"), ("?v".to_owned(), "level")]);
@@ -77,7 +77,7 @@ impl Move {
         variables
     }
 
-    pub fn door_variables(self) -> impl Iterator<Item = String> {
+    pub(crate) fn door_variables(self) -> impl Iterator<Item = String> {
         (1..=self.doors)
             .map(move |number| if self.doors == 1 { "?d".to_owned() } else { format!("?d{number}") })
     }

@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use super::draft::Draft;
 
 impl Draft {
-    pub fn parking_places(&self) -> Vec<usize> {
+    pub(crate) fn parking_places(&self) -> Vec<usize> {
         (0..self.site.nodes.len()).filter(|&node| self.site.nodes[node].is_parking).collect()
     }
 
     /// Whether all robots can be parked at once. One that cannot be parked would try again and again.
     /// Fleets that share a place count as rivals for all of them.
-    pub fn parks_idle_robots(&self) -> bool {
+    pub(crate) fn parks_idle_robots(&self) -> bool {
         let places = self.parking_places();
         let areas = Vec::from_iter((0..self.site.fleet_count()).map(|fleet| {
             let is_own = self.site.nodes_of(fleet);

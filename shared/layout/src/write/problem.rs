@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_world::internal::{Generator, LEAST_TRAVEL_TIME};
+use lamma_world::{Generator, LEAST_TRAVEL_TIME};
 
 use super::draft::Draft;
 use super::kinds::station_predicate;

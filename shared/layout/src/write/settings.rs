@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_world::internal::{LayoutAction, LayoutEdge, LayoutNode};
+use lamma_world::{LayoutAction, LayoutEdge, LayoutNode};
 use serde::Serialize;
 use toml::Value;
 

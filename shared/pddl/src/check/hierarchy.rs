@@ -53,15 +53,15 @@ impl<'d> Hierarchy<'d> {
     }
 
     /// Types that are kinds of themselves.
-    pub fn cycles(&self) -> Vec<&'d Name> {
+    pub(crate) fn cycles(&self) -> Vec<&'d Name> {
         self.cyclic.clone()
     }
 
-    pub fn names(&self) -> impl Iterator<Item = &Name> {
+    pub(crate) fn names(&self) -> impl Iterator<Item = &Name> {
         self.index.keys().copied()
     }
 
-    pub fn is_declared(&self, name: &Name) -> bool {
+    pub(crate) fn is_declared(&self, name: &Name) -> bool {
         name == "object" || self.index.contains_key(name)
     }
 
@@ -81,7 +81,7 @@ impl<'d> Hierarchy<'d> {
 
     /// How objects of any of the types `found` (for one object: of all of them) fit where `allowed` is declared.
     /// No type means `object`. Types that are not declared fit: they were reported already.
-    pub fn fit(&self, found: &[&Name], allowed: &[Name], is_object: bool) -> Fit {
+    pub(crate) fn fit(&self, found: &[&Name], allowed: &[Name], is_object: bool) -> Fit {
         let unknown = |name: &Name| !self.is_declared(name);
         let anything = allowed.is_empty()
             || allowed.iter().any(|wanted| self.universal.contains(wanted) || unknown(wanted));

@@ -10,11 +10,7 @@ mod hierarchy;
 mod repair;
 mod requirements;
 
-/// For lamma's other crates. This is no interface.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::repair::repair_domain;
-}
+pub use repair::repair_domain;
 
 use std::collections::{BTreeMap, BTreeSet};
 

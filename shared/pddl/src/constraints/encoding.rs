@@ -72,7 +72,7 @@ impl Symbols {
     /// A new name after a role and what it watches, since a reason for giving up may show it.
     fn signature(&mut self, role: &str, watched: &Condition) -> Signature {
         let number = self.predicates.len() + self.functions.len() + 1;
-        let mut name = super::released::fact_name(role, number, watched);
+        let mut name = fact_name(role, number, watched);
         while !self.taken.insert(name.clone()) {
             name = Name::new(format!("{name}-"));
         }
@@ -85,7 +85,7 @@ impl Symbols {
     }
 
     /// A new predicate that holds of these arguments at first.
-    pub fn predicate(
+    pub(crate) fn predicate(
         &mut self,
         role: &str,
         watched: &Condition,
@@ -129,7 +129,7 @@ pub(super) struct Encoder<'a> {
 
 impl Encoder<'_> {
     /// `None` if the constraint asks for nothing more.
-    pub fn encode(&mut self, constraint: &Constraint, phase: Phase) -> Option<Encoding> {
+    pub(crate) fn encode(&mut self, constraint: &Constraint, phase: Phase) -> Option<Encoding> {
         Some(match (constraint, phase) {
             (_, Phase::Met) | (Constraint::Within(..), Phase::Broken) => return None,
             (Constraint::AtEnd(goal), _) => Encoding::new(Condition::TRUE, Vec::new(), goal.clone()),
@@ -280,4 +280,11 @@ impl Encoder<'_> {
         self.symbols.steps = Some(counter.clone());
         Condition::Compare(by, NumericExpr::Function(counter), number(bound))
     }
+}
+
+pub(super) fn fact_name(role: &str, number: usize, watched: &Condition) -> Name {
+    const WORDS: usize = 6;
+    let text = watched.to_string();
+    let words = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    Name::new(format!("{role}-{number}--{}", Vec::from_iter(words.take(WORDS)).join("-")))
 }

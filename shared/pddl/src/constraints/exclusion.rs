@@ -77,11 +77,11 @@ impl Exclusion {
     }
 
     /// The number of arguments that name a place.
-    pub fn arity(&self) -> usize {
+    pub(crate) fn arity(&self) -> usize {
         self.occupied.args.len() - 1
     }
 
-    pub fn watched(&self) -> Condition {
+    pub(crate) fn watched(&self) -> Condition {
         Condition::Atom(self.occupied.clone())
     }
 
@@ -97,7 +97,11 @@ impl Exclusion {
     }
 
     /// The arguments of the places that are free in this state; `None` if there are too many.
-    pub fn free_places(&self, objects: &Objects, facts: &BTreeSet<GroundAtom>) -> Option<Vec<Vec<Name>>> {
+    pub(crate) fn free_places(
+        &self,
+        objects: &Objects,
+        facts: &BTreeSet<GroundAtom>,
+    ) -> Option<Vec<Vec<Name>>> {
         let occupants = std::slice::from_ref(&self.occupant);
         if objects.combinations(&self.place).saturating_mul(objects.combinations(occupants)) > MOST_PAIRS {
             return None;

@@ -8,7 +8,7 @@ mod encoding;
 mod exclusion;
 mod metric;
 mod regress;
-pub mod released;
+pub mod stored;
 mod task;
 mod tracked;
 
@@ -237,7 +237,7 @@ impl Constraint {
     }
 
     /// The constraint for a person.
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         match self {
             Self::AtEnd(one) => format!("{one} holds at the end"),
             Self::Always(one) => format!("{one} holds at all times"),

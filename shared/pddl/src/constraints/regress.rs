@@ -69,13 +69,13 @@ impl<'a> Regression<'a> {
     }
 
     /// Whether the effect writes a predicate or function of the condition.
-    pub fn affects(&self, condition: &Condition) -> bool {
+    pub(crate) fn affects(&self, condition: &Condition) -> bool {
         let is_written = |name| self.writes.iter().filter_map(Write::target).any(|(own, _)| own == name);
         condition.leaves().into_iter().flat_map(reads).any(|(name, _)| is_written(name))
     }
 
     /// When the effect writes what the condition reads, as a test of the action's parameters.
-    pub fn touches(&self, condition: &Condition) -> Condition {
+    pub(crate) fn touches(&self, condition: &Condition) -> Condition {
         let read = condition.leaves().into_iter().flat_map(reads);
         any(read.flat_map(|(name, args)| {
             let same_name =
@@ -85,7 +85,7 @@ impl<'a> Regression<'a> {
     }
 
     /// See [`preserves`].
-    pub fn preserves(&self, condition: &Condition, instances: Instances) -> Option<Condition> {
+    pub(crate) fn preserves(&self, condition: &Condition, instances: Instances) -> Option<Condition> {
         self.preserves_each(&[], &normalised(condition), instances)
     }
 
@@ -209,7 +209,7 @@ impl<'a> Regression<'a> {
     }
 
     /// When the effect adds (`value`) or deletes an atom.
-    pub fn sets(&self, atom: &Atom, value: bool) -> Condition {
+    pub(crate) fn sets(&self, atom: &Atom, value: bool) -> Condition {
         any(self.writes.iter().filter_map(|write| match (&write.leaf, value) {
             (Effect::Add(own), true) | (Effect::Delete(own), false) if own.predicate == atom.predicate => {
                 Some(exists(&write.variables, all([same(&own.args, &atom.args), write.when.clone()])))

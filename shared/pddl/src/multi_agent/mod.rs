@@ -18,7 +18,7 @@ use crate::name::Name;
 
 pub use error::TeamTaskError;
 pub use part::Part;
-pub use unfactored::{is_multi_agent, is_solo, unfactored};
+pub use unfactored::{is_solo, unfactored};
 pub use union::union;
 pub use veil::Veil;
 

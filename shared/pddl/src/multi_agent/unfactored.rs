@@ -11,11 +11,6 @@ use crate::name::Name;
 const SOLO: &str = "solo";
 const SOLO_TYPE: &str = "solo-agent";
 
-/// Whether the domain says who acts.
-pub fn is_multi_agent(domain: &Domain) -> bool {
-    domain.actions.iter().any(|action| action.agent.is_some())
-}
-
 /// Whether the files give this action of a team's task to nobody, so that its agent is no robot.
 pub fn is_solo(action: &Action) -> bool {
     let kind = action.params.first().and_then(|agent| agent.types.first());

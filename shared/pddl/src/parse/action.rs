@@ -20,7 +20,7 @@ pub(super) struct Fields<'t, 's> {
 }
 
 impl<'t, 's> Fields<'t, 's> {
-    pub fn get(&self, keyword: &str) -> Option<&'t Sexpr<'s>> {
+    pub(crate) fn get(&self, keyword: &str) -> Option<&'t Sexpr<'s>> {
         self.values.iter().find(|(known, _)| *known == keyword).map(|(_, value)| *value)
     }
 }

@@ -41,7 +41,6 @@ pub fn parse_timed_domain(source: &Source) -> Result<Parsed<TimedDomain>, Report
 }
 
 /// Reads a domain that may have constraints, and preferences in its actions.
-#[doc(hidden)]
 pub fn parse_constrained_domain(source: &Source) -> Result<Parsed<ConstrainedDomain>, Report> {
     parse(source, |parser, top| {
         parser.constraints = Some(Vec::new());
@@ -58,7 +57,6 @@ pub fn parse_constrained_domain(source: &Source) -> Result<Parsed<ConstrainedDom
 }
 
 /// Reads one effect, such as `(when (open ?d) (seen))`.
-#[doc(hidden)]
 pub fn parse_effect(text: &str) -> Result<Effect, Report> {
     let parsed = parse(&Source::new("<effect>", text), |parser, top| {
         let only = parser.only(top, "an effect such as `(open Fridge_1)`")?;
@@ -77,7 +75,6 @@ pub fn parse_timed_problem(source: &Source) -> Result<Parsed<TimedProblem>, Repo
 }
 
 /// Reads a problem that may have timed initial literals, constraints and preferences.
-#[doc(hidden)]
 pub fn parse_constrained_problem(source: &Source) -> Result<Parsed<ConstrainedProblem>, Report> {
     parse(source, |parser, top| {
         (parser.literals, parser.constraints) = (Some(Vec::new()), Some(Vec::new()));
@@ -88,7 +85,6 @@ pub fn parse_constrained_problem(source: &Source) -> Result<Parsed<ConstrainedPr
 }
 
 /// Reads one constraint, such as `(within 10 (open Fridge_1))`.
-#[doc(hidden)]
 pub fn parse_constraint(text: &str) -> Result<Formula, Report> {
     let parsed = parse(&Source::new("<constraint>", text), |parser, top| {
         let only = parser.only(top, "a constraint such as `(always (open Fridge_1))`")?;

@@ -168,14 +168,6 @@ fn reports_as_data_have_lines_and_columns() {
 }
 
 #[test]
-fn coloured_reports_say_the_same() {
-    let report = domain("(define (domain d) (:predicates (p)) (:action a :parameters () :effect (q)))");
-    let coloured = report.render_coloured();
-    assert!(coloured.contains('\u{1b}') && coloured.contains("unknown predicate `q`"), "{coloured}");
-    assert!(report.render().is_ascii(), "{report}");
-}
-
-#[test]
 fn a_flood_of_findings_is_bounded() {
     let report = domain(&format!("(define (domain d) {})", "x ".repeat(100_000)));
     assert_eq!(report.diagnostics().len(), Report::MAX_DIAGNOSTICS);

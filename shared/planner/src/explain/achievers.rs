@@ -9,8 +9,7 @@ use lamma_pddl::ast::{
     Action, AssignOp, Atom, Condition, Domain, Effect, FunctionTerm, NumericExpr, Term, TypedName,
 };
 use lamma_pddl::durative::{Around, DurativeAction, Moment};
-use lamma_pddl::internal::normalised;
-use lamma_pddl::{Name, Timing};
+use lamma_pddl::{Name, Timing, normalised};
 
 /// One add, delete or assignment of an action, or the head of a rule.
 #[derive(Clone)]
@@ -132,7 +131,7 @@ impl Achiever {
     }
 
     /// The atom that it gives this truth value.
-    pub fn setting(&self, holds: bool) -> Option<&Atom> {
+    pub(crate) fn setting(&self, holds: bool) -> Option<&Atom> {
         match (&self.effect, holds) {
             (Effect::Add(atom), true) | (Effect::Delete(atom), false) => Some(atom),
             _ => None,
@@ -140,7 +139,7 @@ impl Achiever {
     }
 
     /// How it changes this function, and by what.
-    pub fn changing(&self, function: &Name) -> Option<(AssignOp, &NumericExpr)> {
+    pub(crate) fn changing(&self, function: &Name) -> Option<(AssignOp, &NumericExpr)> {
         match &self.effect {
             Effect::Assign(op, target, value) if target.function == *function => Some((*op, value)),
             _ => None,

@@ -61,7 +61,7 @@ pub(super) struct Bounds<'a> {
 
 impl Bounds<'_> {
     /// Whether the number has a value at some time.
-    pub fn has_value(&self, term: &FunctionTerm, scope: &Scope) -> bool {
+    pub(crate) fn has_value(&self, term: &FunctionTerm, scope: &Scope) -> bool {
         let name = &term.function;
         // `?duration` and `#t` are read as functions.
         let is_built_in = *name == "total-cost" || name.as_str().starts_with(['?', '#']);
@@ -72,7 +72,7 @@ impl Bounds<'_> {
     }
 
     /// The bounds of the numbers in a comparison, if they never let it hold.
-    pub fn why_false(
+    pub(crate) fn why_false(
         &self,
         op: Comparison,
         left: &NumericExpr,

@@ -14,8 +14,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use lamma_pddl::ast::{Atom, Condition, Domain, Effect, GroundAtom, Problem, Term};
-use lamma_pddl::internal::normalised;
-use lamma_pddl::{Name, Timing};
+use lamma_pddl::{Name, Timing, normalised};
 
 use super::achievers::{Achiever, achievers};
 use super::bounds::Bounds;

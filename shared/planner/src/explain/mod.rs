@@ -10,15 +10,9 @@ mod shortage;
 mod tests;
 
 use lamma_pddl::Timing;
-use lamma_pddl::ast::{Domain, GroundAtom, Problem};
+use lamma_pddl::ast::{Domain, Problem};
 
 pub use missing::Explainer;
-
-/// The cause of a fact's never becoming true, as a clause to stand behind the fact; `None` where no single one
-/// is found.
-pub fn explain_unreachable(domain: &Domain, problem: &Problem, fact: &GroundAtom) -> Option<String> {
-    Explainer::new(domain, problem, &Timing::default()).why_never(fact)
-}
 
 /// The likely cause of a search's finding no plan: a part of the goal that never holds, or else a resource that runs out.
 /// The work is bounded, and does not depend on a clock.

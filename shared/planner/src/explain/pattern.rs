@@ -1,9 +1,8 @@
 //! Facts in which some arguments are left open, and the scopes that bind variables. With them, a failed search is
 //! explained without grounding the task.
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term, TypedName};
-use lamma_pddl::internal::substitute;
+use lamma_pddl::{Name, substitute};
 
 /// What an argument stands for.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,7 +42,7 @@ impl Scope {
     }
 
     /// Narrows what a variable stands for. A constant stays what it is.
-    pub fn bind(&mut self, term: &Term, value: Value) {
+    pub(crate) fn bind(&mut self, term: &Term, value: Value) {
         if let Term::Variable(name) = term
             && let Some(innermost) = self.0.iter_mut().rfind(|(variable, _)| variable == name)
         {
@@ -51,12 +50,12 @@ impl Scope {
         }
     }
 
-    pub fn pattern(&self, name: &Name, args: &[Term]) -> Pattern {
+    pub(crate) fn pattern(&self, name: &Name, args: &[Term]) -> Pattern {
         Pattern { name: name.clone(), args: args.iter().map(|term| self.value(term)).collect() }
     }
 
     /// A fact or number as PDDL, with the objects that its variables stand for.
-    pub fn term_text(&self, name: &Name, args: &[Term]) -> String {
+    pub(crate) fn term_text(&self, name: &Name, args: &[Term]) -> String {
         let text = |term: &Term| match self.value(term) {
             Value::Object(object) => format!(" {object}"),
             Value::Any(_) => format!(" {term}"),
@@ -65,7 +64,7 @@ impl Scope {
     }
 
     /// A condition as PDDL on one line, with the objects that its variables stand for.
-    pub fn condition_text(&self, condition: &Condition) -> String {
+    pub(crate) fn condition_text(&self, condition: &Condition) -> String {
         let mut bound = condition.clone();
         for (variable, _) in &self.0 {
             if let Value::Object(object) = self.value(&Term::Variable(variable.clone())) {

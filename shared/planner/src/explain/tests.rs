@@ -2,7 +2,7 @@ use lamma_pddl::ast::{Domain, Problem};
 use lamma_pddl::{Source, Timing, parse_ground_atom, parse_timed_domain, parse_timed_problem};
 use lamma_tiers::{Tier, in_both_tiers};
 
-use super::{explain_failure, explain_unreachable};
+use super::{Explainer, explain_failure};
 use crate::random::Random;
 use crate::search::{Limits, Outcome, plan};
 
@@ -51,7 +51,8 @@ fn the_cause_is_followed_to_where_it_lies() {
     ] {
         let (domain, problem, _) =
             task(domain, &format!("(:objects c - cup s - stove) (:init {init}) (:goal (and))"));
-        let found = explain_unreachable(&domain, &problem, &parse_ground_atom(fact).expect("a fact"));
+        let found = Explainer::new(&domain, &problem, &Timing::default())
+            .why_never(&parse_ground_atom(fact).expect("a fact"));
         assert_eq!(found.unwrap_or_default(), cause);
     }
 }

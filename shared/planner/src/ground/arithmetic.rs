@@ -29,7 +29,7 @@ impl World<'_> {
     }
 
     /// What a comparison comes to.
-    pub fn compare(&self, of: &LiftedComparison, binding: &[u32], ground: &mut Ground) -> Value {
+    pub(crate) fn compare(&self, of: &LiftedComparison, binding: &[u32], ground: &mut Ground) -> Value {
         let left = self.expression(&of.left, binding, &mut ground.numbers);
         let right = self.expression(&of.right, binding, &mut ground.numbers);
         if let (Some(left), Some(right)) = (left.constant(), right.constant()) {
@@ -59,7 +59,7 @@ impl World<'_> {
     }
 
     /// An operator's cost; `None` where it has no value, so that the operator cannot be applied.
-    pub fn cost(&self, schema: &Schema, binding: &[u32], numbers: &mut Numbers) -> Option<f64> {
+    pub(crate) fn cost(&self, schema: &Schema, binding: &[u32], numbers: &mut Numbers) -> Option<f64> {
         if !self.lifted.has_costs {
             return Some(1.0);
         }

@@ -33,14 +33,14 @@ impl Bounds {
     }
 
     /// The atoms of the comparisons that can hold.
-    pub fn possible<'a>(&'a self, ground: &'a Ground) -> impl Iterator<Item = usize> + 'a {
+    pub(crate) fn possible<'a>(&'a self, ground: &'a Ground) -> impl Iterator<Item = usize> + 'a {
         let all = ground.numbers.comparisons.iter().zip(&self.possible);
         all.filter(|(_, possible)| **possible).map(|((atom, ..), _)| *atom as usize)
     }
 
     /// Widens the bounds by the operators that are possible where `reached` atoms are. True if a comparison
     /// became possible.
-    pub fn widen(&mut self, ground: &Ground, reached: &[bool]) -> bool {
+    pub(crate) fn widen(&mut self, ground: &Ground, reached: &[bool]) -> bool {
         if ground.numbers.comparisons.is_empty() {
             return false;
         }

@@ -67,7 +67,7 @@ impl Ticks {
 
     /// Counts a step.
     #[inline]
-    pub fn tick(&mut self, limits: &GroundLimits<'_>) -> Result<(), GroundError> {
+    pub(crate) fn tick(&mut self, limits: &GroundLimits<'_>) -> Result<(), GroundError> {
         self.0 += 1;
         if self.0 < Self::BETWEEN {
             return Ok(());

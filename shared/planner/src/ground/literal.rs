@@ -27,7 +27,7 @@ pub(crate) struct Stretch {
 }
 
 impl Stretch {
-    pub fn range(self) -> std::ops::Range<usize> {
+    pub(crate) fn range(self) -> std::ops::Range<usize> {
         self.start as usize..(self.start + self.len) as usize
     }
 }

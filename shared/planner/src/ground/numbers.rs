@@ -58,7 +58,7 @@ impl Numbers {
     }
 
     /// What to say of numbers that are asked for, that an action would change, and that never get a value.
-    pub fn warning(&self) -> Option<String> {
+    pub(crate) fn warning(&self) -> Option<String> {
         let mut missing = vec![false; self.initial.len()];
         for effect in self.effects.iter().filter(|effect| effect.op != AssignOp::Assign) {
             missing[effect.target as usize] = self.initial[effect.target as usize].is_nan();
@@ -94,7 +94,7 @@ impl Numbers {
     }
 
     /// Whether an effect has a result wherever its numbers have the values they start with.
-    pub fn is_safe(&self, effect: &GroundNumericEffect) -> bool {
+    pub(crate) fn is_safe(&self, effect: &GroundNumericEffect) -> bool {
         let mut defined = !effect.value.divides() && effect.op != AssignOp::ScaleDown;
         let mut check = |variable: u32| defined &= !self.initial[variable as usize].is_nan();
         effect.value.for_each_variable(&mut check);

@@ -69,12 +69,12 @@ pub(crate) struct Ground {
 }
 
 impl Ground {
-    pub fn lits(&self, stretch: Stretch) -> &[Lit] {
+    pub(crate) fn lits(&self, stretch: Stretch) -> &[Lit] {
         &self.pool[stretch.range()]
     }
 
     /// A derived atom that only exists on ground level.
-    pub fn new_derived(&mut self) -> u32 {
+    pub(crate) fn new_derived(&mut self) -> u32 {
         self.names.push(None);
         self.derived.push(true);
         self.init.push(false);
@@ -82,14 +82,14 @@ impl Ground {
     }
 
     /// Stores literals.
-    pub fn store(&mut self, lits: &[Lit]) -> Stretch {
+    pub(crate) fn store(&mut self, lits: &[Lit]) -> Stretch {
         let start = self.pool.len() as u32;
         self.pool.extend_from_slice(lits);
         Stretch { start, len: lits.len() as u32 }
     }
 
     /// Keeps, in place, the literals of a stretch that `keep` wants.
-    pub fn retain(pool: &mut [Lit], stretch: &mut Stretch, keep: impl Fn(Lit) -> bool) {
+    pub(crate) fn retain(pool: &mut [Lit], stretch: &mut Stretch, keep: impl Fn(Lit) -> bool) {
         let start = stretch.start as usize;
         let mut kept = 0;
         for at in 0..stretch.len as usize {

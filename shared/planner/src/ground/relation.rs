@@ -41,12 +41,12 @@ impl Relation {
     }
 
     /// The number of rows that joins see.
-    pub fn shown(&self) -> usize {
+    pub(crate) fn shown(&self) -> usize {
         self.shown
     }
 
     #[inline]
-    pub fn row(&self, row: u32) -> &[u32] {
+    pub(crate) fn row(&self, row: u32) -> &[u32] {
         &self.rows[row as usize * self.arity..(row as usize + 1) * self.arity]
     }
 
@@ -63,7 +63,7 @@ impl Relation {
     }
 
     /// Adds a row; returns its number if it is new.
-    pub fn insert(&mut self, args: &[u32]) -> Option<u32> {
+    pub(crate) fn insert(&mut self, args: &[u32]) -> Option<u32> {
         if self.arity == 0 {
             self.len += 1;
             let new = self.len == 1;
@@ -95,7 +95,7 @@ impl Relation {
     }
 
     /// Shows the next row to joins. Rows are shown in the order of insertion.
-    pub fn show_next(&mut self, ranges: &[Range]) {
+    pub(crate) fn show_next(&mut self, ranges: &[Range]) {
         let row = self.shown as u32;
         self.shown += 1;
         let args = &self.rows[row as usize * self.arity..(row as usize + 1) * self.arity];
@@ -118,7 +118,7 @@ impl Relation {
 
     /// The shown rows of a view.
     #[inline]
-    pub fn rows_of(&self, view: u32) -> &[u32] {
+    pub(crate) fn rows_of(&self, view: u32) -> &[u32] {
         &self.views[view as usize].rows
     }
 

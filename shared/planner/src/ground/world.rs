@@ -22,7 +22,7 @@ pub(super) struct World<'a> {
 
 impl World<'_> {
     /// The atom of a fluent or derived predicate, if it can become true.
-    pub fn atom(&self, predicate: u32, args: &[u32]) -> Option<u32> {
+    pub(crate) fn atom(&self, predicate: u32, args: &[u32]) -> Option<u32> {
         let role = self.lifted.symbols.predicates[predicate as usize].role;
         if !matches!(role, Role::Fluent | Role::Derived) {
             return None;
@@ -31,7 +31,7 @@ impl World<'_> {
     }
 
     /// What a literal comes to under a full binding of its variables.
-    pub fn literal(&self, atom: &LiftedAtom, positive: bool, binding: &[u32]) -> Value {
+    pub(crate) fn literal(&self, atom: &LiftedAtom, positive: bool, binding: &[u32]) -> Value {
         let mut buffer = [0u32; 16];
         let mut large = Vec::new();
         let args: &[u32] = if atom.args.len() <= buffer.len() {
@@ -52,7 +52,7 @@ impl World<'_> {
     }
 
     /// A goal atom for people.
-    pub fn describe(&self, atom: &LiftedAtom) -> String {
+    pub(crate) fn describe(&self, atom: &LiftedAtom) -> String {
         let explained = &self.lifted.explained;
         if let Some((_, text)) = explained.iter().find(|(predicate, _)| *predicate == atom.predicate) {
             return text.clone();

@@ -44,7 +44,7 @@ impl Graph {
 
     /// The graph with everything: an operator already paid for may give an effect that another, cheaper one
     /// gives too, so leaving it out would not keep the cost of relaxed plans.
-    pub fn complete(task: &Task) -> Self {
+    pub(crate) fn complete(task: &Task) -> Self {
         Self::build(task, false)
     }
 
@@ -103,7 +103,7 @@ impl Graph {
     }
 
     /// How much there is to look at.
-    pub fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         self.condition_count.len() + self.conditions.items().len() + self.effects.items().len()
     }
 }

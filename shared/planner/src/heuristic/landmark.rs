@@ -283,7 +283,7 @@ impl Status {
     }
 
     /// Adds the next state, reached from state number `parent`.
-    pub fn reach(&mut self, task: &Task, graph: &LandmarkGraph, parent: usize, state: &[u64]) {
+    pub(crate) fn reach(&mut self, task: &Task, graph: &LandmarkGraph, parent: usize, state: &[u64]) {
         let (before, start) = (parent * self.words, self.accepted.len());
         self.accepted.extend_from_within(before..before + self.words);
         for word in 0..self.words {

@@ -156,7 +156,7 @@ impl<'a> LandmarkCut<'a> {
     }
 
     /// Prepares the heuristic for other costs of the operators, in their order.
-    pub fn with_costs(task: &'a Task, costs: impl Iterator<Item = u32>) -> Self {
+    pub(crate) fn with_costs(task: &'a Task, costs: impl Iterator<Item = u32>) -> Self {
         let graph = Graph::complete(task);
         let count = graph.operator_of.len();
         let pairs =

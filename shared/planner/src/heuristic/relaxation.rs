@@ -226,14 +226,14 @@ impl<'a> Relaxation<'a> {
     }
 
     /// The goal facts that cannot be reached from a state even if nothing is ever deleted.
-    pub fn unreachable_goals(&mut self, state: &[u64]) -> Vec<FactId> {
+    pub(crate) fn unreachable_goals(&mut self, state: &[u64]) -> Vec<FactId> {
         self.propagate::<true>(state, true);
         let goal = self.goals.iter();
         goal.copied().filter(|fact| self.labels[fact.index()].cost == UNREACHED).collect()
     }
 
     /// The operators of the relaxed plan of the state evaluated last.
-    pub fn relaxed_plan(&self) -> &[OperatorId] {
+    pub(crate) fn relaxed_plan(&self) -> &[OperatorId] {
         &self.relaxed_plan
     }
 
@@ -243,7 +243,7 @@ impl<'a> Relaxation<'a> {
     }
 
     /// h_FF of a state; the relaxed plan is then at [`Relaxation::relaxed_plan`].
-    pub fn hff(&mut self, state: &[u64], preferred: &mut Vec<OperatorId>) -> Option<u32> {
+    pub(crate) fn hff(&mut self, state: &[u64], preferred: &mut Vec<OperatorId>) -> Option<u32> {
         self.propagate::<false>(state, false);
         self.relaxed_plan.clear();
         self.relaxed_facts.clear();

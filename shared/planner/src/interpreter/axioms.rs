@@ -66,7 +66,7 @@ impl Axioms {
         self.derived.is_empty()
     }
 
-    pub fn derives(&self, predicate: &Name) -> bool {
+    pub(crate) fn derives(&self, predicate: &Name) -> bool {
         self.derived.contains(predicate)
     }
 

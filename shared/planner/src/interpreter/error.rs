@@ -11,7 +11,6 @@ use crate::plan::GroundAct;
 /// Why a domain, an initial state or a goal has no meaning. The checker of `lamma-pddl` finds all of these with
 /// their places; this is the second line.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum InterpretError {
     /// A type that is not declared.
     #[error("the type `{name}` is not declared; add it to (:types ...)")]
@@ -76,7 +75,6 @@ pub enum InterpretError {
 
 /// Why an act names no action.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ActError {
     /// The domain has no such action.
     UnknownAction {

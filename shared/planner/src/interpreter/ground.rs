@@ -332,7 +332,7 @@ impl<'i> Grounder<'i> {
         Some(())
     }
 
-    pub fn expression(&self, expression: &NumericExpr) -> GroundExpr {
+    pub(crate) fn expression(&self, expression: &NumericExpr) -> GroundExpr {
         match expression {
             NumericExpr::Number(number) => GroundExpr::Number(number.value()),
             NumericExpr::Function(function) => GroundExpr::Value(self.function(function)),
@@ -410,7 +410,7 @@ fn compare(op: Comparison, left: GroundExpr, right: GroundExpr, positive: bool) 
 /// Evaluating a lifted condition without building its ground form: axioms have too many instances to keep.
 impl Grounder<'_> {
     /// Whether a condition holds under the bindings.
-    pub fn holds(&mut self, condition: &Condition, view: &View<'_>) -> bool {
+    pub(crate) fn holds(&mut self, condition: &Condition, view: &View<'_>) -> bool {
         match condition {
             Condition::And(parts) => parts.iter().all(|part| self.holds(part, view)),
             Condition::Or(parts) => parts.iter().any(|part| self.holds(part, view)),

@@ -55,20 +55,17 @@ impl Membership {
 
 impl Interpreter {
     /// Whether there is such an object or constant.
-    #[doc(hidden)]
     pub fn has_object(&self, name: &Name) -> bool {
         self.objects.contains_key(name)
     }
 
     /// Whether an object or constant is of a type, or of one of its subtypes.
-    #[doc(hidden)]
     pub fn is_of_type(&self, name: &Name, kind: &Name) -> bool {
         self.objects.get(name).is_some_and(|types| types.contains(kind))
     }
 
     /// Removes objects, and declares others behind the rest. `domain` has this interpreter's types and axioms.
     /// After an error nothing has changed.
-    #[doc(hidden)]
     pub fn change_objects(
         &mut self,
         domain: &Domain,

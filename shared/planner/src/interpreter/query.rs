@@ -83,7 +83,7 @@ impl Objects {
         self.ranges.len() - 1
     }
 
-    pub fn atom(&self, predicate: &Name, row: &[u32]) -> GroundAtom {
+    pub(crate) fn atom(&self, predicate: &Name, row: &[u32]) -> GroundAtom {
         let args = row.iter().map(|&object| self.names[object as usize].clone()).collect();
         GroundAtom { predicate: predicate.clone(), args }
     }
@@ -186,12 +186,12 @@ fn pattern(atom: &Atom, scope: &[(Name, usize)], objects: &Objects) -> Pattern {
 
 impl Rule {
     /// Positions of atoms of these predicates.
-    pub fn positions<'r>(&'r self, of: &'r BTreeSet<&Name>) -> impl Iterator<Item = usize> + 'r {
+    pub(crate) fn positions<'r>(&'r self, of: &'r BTreeSet<&Name>) -> impl Iterator<Item = usize> + 'r {
         (0..self.atoms.len()).filter(|&at| of.contains(&self.atoms[at].predicate))
     }
 
     /// Whether a condition that is not looked up mentions one of these predicates.
-    pub fn filters_mention(&self, of: &BTreeSet<&Name>) -> bool {
+    pub(crate) fn filters_mention(&self, of: &BTreeSet<&Name>) -> bool {
         let mut mentioned = self.filters.iter().flat_map(|filter| mentions(&filter.condition));
         mentioned.any(|(predicate, _)| of.contains(predicate))
     }
@@ -232,7 +232,7 @@ impl Facts {
         facts
     }
 
-    pub fn insert(&mut self, predicate: &Name, row: Vec<u32>) {
+    pub(crate) fn insert(&mut self, predicate: &Name, row: Vec<u32>) {
         let Some(relation) = self.relations.get_mut(predicate) else { return };
         if !relation.known.insert(row.clone()) {
             return;
@@ -245,7 +245,7 @@ impl Facts {
     }
 
     /// What comes from now on is new.
-    pub fn settle(&mut self) {
+    pub(crate) fn settle(&mut self) {
         self.relations.values_mut().for_each(|relation| relation.fresh = relation.rows.len());
     }
 }
@@ -261,7 +261,7 @@ pub(super) struct Query<'a> {
 
 impl Query<'_> {
     /// The heads that follow, some more than once. With `fresh`, the atom there must be a new fact.
-    pub fn heads(&self, fresh: Option<usize>, found: &mut Vec<Vec<u32>>) {
+    pub(crate) fn heads(&self, fresh: Option<usize>, found: &mut Vec<Vec<u32>>) {
         let mut binding = vec![UNBOUND; self.rule.slots.len()];
         let mut pending: Vec<usize> = (0..self.rule.atoms.len()).collect();
         if !self.filters_allow(&binding, &[]) {

@@ -25,17 +25,17 @@ pub(super) struct Metric {
 
 impl Metric {
     /// What one action pays for increasing this function by one.
-    pub fn weight(&self, function: &Name) -> Option<f64> {
+    pub(crate) fn weight(&self, function: &Name) -> Option<f64> {
         self.weights.iter().find(|(name, _)| name == function).map(|&(_, weight)| weight)
     }
 
     /// Whether an increase of this function is nothing but a cost.
-    pub fn only_costs(&self, function: &Name) -> bool {
+    pub(crate) fn only_costs(&self, function: &Name) -> bool {
         self.unread.contains(function)
     }
 
     /// What an action pays for the time it takes.
-    pub fn cost_of_time(&self, action: &Action) -> Option<NumericExpr> {
+    pub(crate) fn cost_of_time(&self, action: &Action) -> Option<NumericExpr> {
         if self.time == 0.0 {
             return None;
         }

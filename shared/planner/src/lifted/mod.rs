@@ -143,7 +143,7 @@ pub(crate) struct Applied {
 
 impl Applied {
     /// Its arguments where the action's are `values`, written to `args`.
-    pub fn args(&self, values: &[u32], args: &mut Vec<u32>) {
+    pub(crate) fn args(&self, values: &[u32], args: &mut Vec<u32>) {
         args.clear();
         args.extend(self.params.iter().map(|&param| values[param as usize]));
     }
@@ -175,7 +175,7 @@ pub(crate) struct Schema {
 
 impl Schema {
     /// Every effect, whether it is conditional, and its place among those that are or are not.
-    pub fn changes(&self) -> impl Iterator<Item = (&Change, bool, u32)> {
+    pub(crate) fn changes(&self) -> impl Iterator<Item = (&Change, bool, u32)> {
         let plain = self.effects.iter().zip(0..).map(|(change, at)| (change, false, at));
         plain.chain(self.conditional.iter().zip(0..).map(|(effect, at)| (&effect.change, true, at)))
     }

@@ -148,7 +148,7 @@ impl Symbols {
     }
 
     /// A predicate that no text names.
-    pub fn fresh_predicate(&mut self, name: String, arity: usize, role: Role) -> u32 {
+    pub(crate) fn fresh_predicate(&mut self, name: String, arity: usize, role: Role) -> u32 {
         self.predicates.push(Predicate { name: Name::new(name), arity, role });
         self.predicates.len() as u32 - 1
     }
@@ -193,21 +193,21 @@ impl Symbols {
     }
 
     /// The number of a predicate used with `arity` arguments. An undeclared one is taken as it is used.
-    pub fn predicate(&mut self, name: &Name, arity: usize) -> Result<u32, GroundError> {
+    pub(crate) fn predicate(&mut self, name: &Name, arity: usize) -> Result<u32, GroundError> {
         let id = self.declare_predicate(name, arity, Role::Static);
         check_arity("predicate", name, self.predicates[id as usize].arity, arity)?;
         Ok(id)
     }
 
     /// The number of a function used with `arity` arguments.
-    pub fn function(&mut self, name: &Name, arity: usize) -> Result<u32, GroundError> {
+    pub(crate) fn function(&mut self, name: &Name, arity: usize) -> Result<u32, GroundError> {
         let id = self.declare_function(name, arity);
         check_arity("function", name, self.functions[id as usize].arity, arity)?;
         Ok(id)
     }
 
     /// The range of a variable of the given types (any of them; none means every object).
-    pub fn range(&mut self, types: &[Name]) -> u32 {
+    pub(crate) fn range(&mut self, types: &[Name]) -> u32 {
         let mut ids: Vec<u32> =
             types.iter().map(|t| self.type_ids.get(t).copied().unwrap_or(u32::MAX)).collect();
         if ids.is_empty() {

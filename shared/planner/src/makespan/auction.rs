@@ -3,8 +3,9 @@
 //! multirobot routing", AAMAS 2006, with plans for bids and the makespan of the whole for a price).
 //!
 //! Nobody knows in which order the goals are best given away. The first is the one in which a known plan reaches
-//! them; others come from moving one goal at a time, and what is no worse is kept.
+//! them, with the goals on *means* last; others come from moving one goal at a time, and what is no worse is kept.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
@@ -54,7 +55,9 @@ impl<'a> Auction<'a> {
     ) -> Option<Self> {
         let deadline = time.and_then(|time| clock::now().checked_add(time));
         let spreader = Spreader::new(task, agent_of)?;
-        let goals = in_order_of(task, plan);
+        let mut goals = in_order_of(task, plan);
+        let means = means_of(task);
+        goals.sort_by_key(|goal| means.contains(&task.facts[goal.index()].variable));
         let auction = Auction {
             task,
             agent_of,
@@ -181,6 +184,18 @@ impl<'a> Auction<'a> {
         let all = ends.iter().map(|&end| u32::from(end)).sum();
         ((order.makespan, all, plan.len()), ends)
     }
+}
+
+/// The variables that some operator needs and leaves as they are, such as a vehicle's place. A goal on one would have to
+/// be undone and reached again for each goal after it.
+fn means_of(task: &Task) -> BTreeSet<u32> {
+    let variable = |fact: &FactId| task.facts[fact.index()].variable;
+    let mut means = BTreeSet::new();
+    for operator in (0..task.operators.len() as u32).map(OperatorId) {
+        let is_changed = |needed: &u32| task.effects(operator).iter().any(|fact| variable(fact) == *needed);
+        means.extend(task.preconditions(operator).iter().map(variable).filter(|needed| !is_changed(needed)));
+    }
+    means
 }
 
 /// The goals in the order in which a plan reaches them for good.

@@ -154,7 +154,7 @@ pub(super) struct Step<'a> {
 }
 
 impl Step<'_> {
-    pub fn operator(&self, operator: u32) -> Option<Bool> {
+    pub(crate) fn operator(&self, operator: u32) -> Option<Bool> {
         self.layer.operators.binary_search(&operator).ok().map(|at| self.own.operators[at])
     }
 
@@ -186,7 +186,7 @@ impl Step<'_> {
 
     /// That the agent's action relies on the literal, which nobody else may then threaten in this step.
     /// `None` if the layer does not have the literal.
-    pub fn relies(&mut self, lit: Lit, agent: u32) -> Option<Bool> {
+    pub(crate) fn relies(&mut self, lit: Lit, agent: u32) -> Option<Bool> {
         let at = self.layer.lits.binary_search(&lit).ok()?;
         let holds = self.own.lits[at];
         if let Some(&known) = self.relying.get(&(lit, agent)) {

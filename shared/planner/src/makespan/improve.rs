@@ -20,6 +20,9 @@ const ROUND: u64 = 200_000;
 /// The most work that a first plan goal by goal may take.
 const FIRST_AUCTION: u64 = 10_000_000;
 
+/// The further work of an auction whose first plan has beaten the given one. The proof has used up most of the rest.
+const PROMISING_AUCTION: u64 = 500_000;
+
 /// Operators looked at that count as a unit of work.
 const OPERATORS_A_UNIT_OF_BIDS: u64 = 12;
 
@@ -66,7 +69,6 @@ impl Scheduler<'_> {
     }
 
     /// The same, where benchmarks can leave out the plan that is made goal by goal.
-    #[doc(hidden)]
     pub fn improve_with(
         &self,
         uses_auction: bool,
@@ -95,6 +97,10 @@ impl Scheduler<'_> {
         }
         if let Some(auction) = &mut auction {
             self.auction(auction, FIRST_AUCTION, &mut windows, &mut all);
+            if windows.order.makespan < before {
+                all.work = all.work.saturating_add(PROMISING_AUCTION);
+                self.auction(auction, PROMISING_AUCTION, &mut windows, &mut all);
+            }
         }
         let mut round = ROUND;
         let mut more = limits.wide_work.saturating_sub(limits.work);

@@ -178,7 +178,7 @@ impl Reach {
 
     /// The layers of a schedule of `steps` steps: what its goal may need and its start may give, with the
     /// operators that are `allowed`.
-    pub fn layers(&self, model: &Model, goal: &[Lit], allowed: &[bool], steps: u32) -> Vec<Layer> {
+    pub(crate) fn layers(&self, model: &Model, goal: &[Lit], allowed: &[bool], steps: u32) -> Vec<Layer> {
         let mut layers = Vec::with_capacity(steps as usize + 1);
         let mut needed = Needed::new(model.literals_count());
         goal.iter().for_each(|&lit| needed.add(lit));

@@ -29,7 +29,7 @@ use crate::search::eliminate;
 use crate::task::{OperatorId, Task};
 use layers::{NEVER, Reach, Waiting};
 pub use limits::MakespanLimits;
-pub use milestones::{Milestone, Need, all_before};
+pub use milestones::{Milestone, Need};
 use model::{Lit, Model};
 use order::Order;
 use sat::{Found, Fuel, Question, is_true};

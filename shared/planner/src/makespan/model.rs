@@ -134,17 +134,17 @@ impl Model {
     }
 
     /// The number of literals there might be.
-    pub fn literals_count(&self) -> usize {
+    pub(crate) fn literals_count(&self) -> usize {
         self.makers.len()
     }
 
     /// Whether axioms define the literal.
-    pub fn is_derived(&self, lit: Lit) -> bool {
+    pub(crate) fn is_derived(&self, lit: Lit) -> bool {
         self.derivations.contains_key(&lit.0)
     }
 
     /// The operator that a maker is or belongs to.
-    pub fn operator_of(&self, maker: Maker) -> u32 {
+    pub(crate) fn operator_of(&self, maker: Maker) -> u32 {
         match maker {
             Maker::Operator(operator) => operator,
             Maker::Event(event) => self.events[event as usize].operator,
@@ -152,18 +152,18 @@ impl Model {
     }
 
     /// Whether these are different values of one variable.
-    pub fn excludes(&self, a: Lit, b: Lit) -> bool {
+    pub(crate) fn excludes(&self, a: Lit, b: Lit) -> bool {
         let variable = |lit: Lit| self.variable_of.get(lit.index());
         a != b && variable(a).is_some() && variable(a) == variable(b)
     }
 
     /// Notes literals that never hold together.
-    pub fn put_apart(&mut self, pairs: &[(Lit, Lit)]) {
+    pub(crate) fn put_apart(&mut self, pairs: &[(Lit, Lit)]) {
         self.apart = Csr::from_pairs(self.literals_count(), pairs.iter().map(|&(a, b)| (a.0, b)));
     }
 
     /// The pairs of these literals, by position, that never hold together, beyond the values of one variable; `lits` in order.
-    pub fn apart<'a>(&'a self, lits: &'a [Lit]) -> impl Iterator<Item = (usize, usize)> + 'a {
+    pub(crate) fn apart<'a>(&'a self, lits: &'a [Lit]) -> impl Iterator<Item = (usize, usize)> + 'a {
         let known = lits.iter().enumerate().filter(|(_, lit)| lit.index() < self.apart.len());
         known.flat_map(move |(at, lit)| {
             let others = self.apart.row(lit.index()).iter();
@@ -172,30 +172,30 @@ impl Model {
     }
 
     /// The fact that the literal is about.
-    pub fn fact_of(&self, lit: Lit) -> u32 {
+    pub(crate) fn fact_of(&self, lit: Lit) -> u32 {
         if lit.index() < 2 * self.facts { lit.0 % self.facts as u32 } else { lit.0 }
     }
 
     /// The value that does not hold where this literal does, of a variable with several.
-    pub fn denied(&self, lit: Lit) -> Option<Lit> {
+    pub(crate) fn denied(&self, lit: Lit) -> Option<Lit> {
         let negated = self.facts..2 * self.facts;
         negated.contains(&lit.index()).then(|| Lit(lit.0 - self.facts as u32))
     }
 
     /// Whether the literal is a value of a variable with more than two.
-    pub fn is_one_of_many(&self, lit: Lit) -> bool {
+    pub(crate) fn is_one_of_many(&self, lit: Lit) -> bool {
         self.many.get(lit.index()).is_some_and(|&many| many)
     }
 
     /// Whether one of these may take the other's place as far as their variables go: a variable with more than two
     /// values has one at a time.
-    pub fn alike(&self, lit: Lit, twin: Lit) -> bool {
+    pub(crate) fn alike(&self, lit: Lit, twin: Lit) -> bool {
         let variable = |lit: Lit| self.variable_of.get(self.fact_of(lit) as usize);
         !self.is_one_of_many(twin) || variable(lit) == variable(twin)
     }
 
     /// Whether the literal holds in a state.
-    pub fn holds(&self, task: &Task, state: &[u64], lit: Lit) -> bool {
+    pub(crate) fn holds(&self, task: &Task, state: &[u64], lit: Lit) -> bool {
         match lit.index().checked_sub(self.facts) {
             None => task.holds(state, FactId(lit.0)),
             Some(fact) => !task.holds(state, FactId(fact as u32)),
@@ -203,12 +203,12 @@ impl Model {
     }
 
     /// The facts as conditions; what needs no support is left out.
-    pub fn literals(&self, facts: &[FactId]) -> Vec<Lit> {
+    pub(crate) fn literals(&self, facts: &[FactId]) -> Vec<Lit> {
         facts.iter().filter(|fact| !self.free[fact.index()]).map(|fact| Lit(fact.0)).collect()
     }
 
     /// That the literal does not hold.
-    pub fn negation(&self, task: &Task, lit: Lit) -> Lit {
+    pub(crate) fn negation(&self, task: &Task, lit: Lit) -> Lit {
         let variable = &task.variables[task.facts[lit.index()].variable as usize];
         match variable.size {
             2 => Lit(2 * variable.first.0 + 1 - lit.0),

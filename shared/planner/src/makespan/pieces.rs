@@ -14,7 +14,7 @@ use super::model::{Lit, Maker, Makers};
 use super::sat::Bool;
 
 impl Step<'_> {
-    pub fn makers(&self, after: &Layer) -> Makers {
+    pub(crate) fn makers(&self, after: &Layer) -> Makers {
         after.lits.iter().map(|&lit| self.makers_by_agent(lit)).collect()
     }
 
@@ -32,7 +32,7 @@ impl Step<'_> {
 
     /// Every agent does at most one action: at most one piece, and at most one operator of it. An operator belongs to
     /// the piece for what the fewest operators of its agent make.
-    pub fn one_action_each(&mut self, makers: &Makers) {
+    pub(crate) fn one_action_each(&mut self, makers: &Makers) {
         let mut chosen: Vec<Vec<Bool>> = vec![Vec::new(); self.model.agents];
         for ((agent, _), operators) in self.by_effect(makers) {
             let variables: Vec<Bool> = operators.iter().filter_map(|&o| self.operator(o)).collect();
@@ -64,7 +64,7 @@ impl Step<'_> {
     }
 
     /// That the agent of these operators does one of them; `None` if there is none.
-    pub fn piece(&mut self, operators: &[u32]) -> Option<Bool> {
+    pub(crate) fn piece(&mut self, operators: &[u32]) -> Option<Bool> {
         let (&first, others) = operators.split_first()?;
         if others.is_empty() {
             return self.operator(first);

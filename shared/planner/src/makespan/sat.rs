@@ -41,7 +41,7 @@ impl<'a> Fuel<'a> {
     }
 
     /// Does something that may use no more than so many conflicts, with formulas in proportion.
-    pub fn for_window<T>(&mut self, conflicts: u64, what: impl FnOnce(&mut Self) -> T) -> T {
+    pub(crate) fn for_window<T>(&mut self, conflicts: u64, what: impl FnOnce(&mut Self) -> T) -> T {
         let given = conflicts.min(self.conflicts);
         let all = std::mem::replace(&mut self.conflicts, given);
         let smaller = self.size.min(conflicts.saturating_mul(SIZE_PER_CONFLICT));
@@ -62,7 +62,7 @@ impl<'a> Fuel<'a> {
     }
 
     /// Whether no more than a few conflicts of the solver can be paid for.
-    pub fn is_for_a_few_conflicts(&self) -> bool {
+    pub(crate) fn is_for_a_few_conflicts(&self) -> bool {
         self.is_empty() || self.work < LOOKS_PER_CONFLICT * A_FEW
     }
 
@@ -133,24 +133,24 @@ impl Clauses {
         Clauses { variables: 0, lits: Vec::new(), ends: Vec::new() }
     }
 
-    pub fn variable(&mut self) -> Bool {
+    pub(crate) fn variable(&mut self) -> Bool {
         self.variables += 1;
         Lit::new(Var::unsafe_from_idx(self.variables - 1), true)
     }
 
-    pub fn clause(&mut self, lits: impl IntoIterator<Item = Bool>) {
+    pub(crate) fn clause(&mut self, lits: impl IntoIterator<Item = Bool>) {
         self.lits.extend(lits);
         self.ends.push(self.lits.len());
     }
 
     /// Literals in all clauses.
-    pub fn size(&self) -> u64 {
+    pub(crate) fn size(&self) -> u64 {
         self.lits.len() as u64
     }
 
     /// At most one of these, by groups: pairwise within a group, and at most one group (the commander
     /// encoding; Klieber & Kwon, "Efficient CNF encoding for selecting 1 from n objects", CFV 2007).
-    pub fn at_most_one(&mut self, lits: &[Bool]) {
+    pub(crate) fn at_most_one(&mut self, lits: &[Bool]) {
         const GROUP: usize = 5;
         let mut level = lits.to_vec();
         while level.len() > GROUP {
@@ -173,7 +173,7 @@ impl Clauses {
     }
 
     /// Loads the formula into a solver, which uses up as much work as it has literals. `None` if the fuel is used up.
-    pub fn question<'a>(&self, fuel: &mut Fuel<'a>) -> Option<Question<'a>> {
+    pub(crate) fn question<'a>(&self, fuel: &mut Fuel<'a>) -> Option<Question<'a>> {
         let watch = Watch {
             conflicts: 0,
             limit: 0,
@@ -213,7 +213,7 @@ pub(super) struct Question<'a> {
 impl Question<'_> {
     /// Looks for a model; `fuel` is used up by what that takes. A model is given as the values of all
     /// variables.
-    pub fn ask(&mut self, fuel: &mut Fuel<'_>) -> (Found, Vec<bool>) {
+    pub(crate) fn ask(&mut self, fuel: &mut Fuel<'_>) -> (Found, Vec<bool>) {
         if fuel.conflicts == 0 || fuel.stopped() {
             return (Found::Stopped, Vec::new());
         }

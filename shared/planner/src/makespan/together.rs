@@ -79,7 +79,7 @@ impl Together {
     }
 
     /// The set of an operator, if all of it undo the literal or make it true.
-    pub fn settling(&self, operator: u32, lit: Lit) -> Option<usize> {
+    pub(crate) fn settling(&self, operator: u32, lit: Lit) -> Option<usize> {
         self.set(operator).filter(|&set| self.whole.contains(&(lit, set)))
     }
 
@@ -88,12 +88,12 @@ impl Together {
     }
 
     /// Whether the operator is of the set.
-    pub fn is_of(&self, operator: u32, set: usize) -> bool {
+    pub(crate) fn is_of(&self, operator: u32, set: usize) -> bool {
         self.set(operator) == Some(set)
     }
 
     /// The sets of which two in a row, or one at the end, are in vain for this goal.
-    pub fn in_vain<'a>(&'a self, goal: &'a [Lit]) -> impl Iterator<Item = usize> + 'a {
+    pub(crate) fn in_vain<'a>(&'a self, goal: &'a [Lit]) -> impl Iterator<Item = usize> + 'a {
         let free = move |made: &BTreeSet<Lit>| !goal.iter().any(|lit| made.contains(lit));
         self.in_vain.iter().filter(move |(_, made)| free(made)).map(|(&set, _)| set)
     }

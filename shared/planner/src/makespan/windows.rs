@@ -80,7 +80,7 @@ impl<'a> Windows<'a> {
     }
 
     /// Shortens until the bound is met or the fuel is used up.
-    pub fn shorten(&mut self, fuel: &mut Fuel<'_>) {
+    pub(crate) fn shorten(&mut self, fuel: &mut Fuel<'_>) {
         while self.order.makespan > self.bound && !fuel.is_empty() {
             let whole = self.width >= self.order.makespan;
             self.unclear = false;

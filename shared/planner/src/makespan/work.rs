@@ -35,7 +35,7 @@ impl<'a> Work<'a> {
     }
 
     /// The best bound found by looking at no more than `sets` sets of agents.
-    pub fn bound(&mut self, sets: usize) -> u32 {
+    pub(crate) fn bound(&mut self, sets: usize) -> u32 {
         let agents = self.model.agents;
         let mut set = vec![true; agents];
         let mut best = self.of(&set);

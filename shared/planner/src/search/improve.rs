@@ -40,7 +40,12 @@ pub(super) struct Improver<'a, 't> {
 
 impl<'t> Improver<'_, 't> {
     /// The plan, or a better one.
-    pub fn improve(&self, plan: Vec<OperatorId>, effort: Effort, meter: &mut Meter<'_>) -> Vec<OperatorId> {
+    pub(crate) fn improve(
+        &self,
+        plan: Vec<OperatorId>,
+        effort: Effort,
+        meter: &mut Meter<'_>,
+    ) -> Vec<OperatorId> {
         let best = eliminate(self.task, plan);
         match effort {
             Effort::States(states) if states == 0 || self.meets_bound(&best) => best,

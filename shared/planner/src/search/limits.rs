@@ -119,18 +119,18 @@ impl<'a> Meter<'a> {
     }
 
     /// The same limits with an earlier deadline, which leaves a tenth of the time, and at most `most`, for later work.
-    pub fn leaving(&self, most: Duration) -> Meter<'a> {
+    pub(crate) fn leaving(&self, most: Duration) -> Meter<'a> {
         let spare = self.limits.time.map_or(Duration::ZERO, |time| most.min(time / 10));
         Meter { deadline: self.deadline.map(|deadline| deadline - spare), ..*self }
     }
 
     /// Whether the time is up or the search was cancelled.
-    pub fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         matches!(self.check(|| 0), Err(GaveUp::Cancelled | GaveUp::Time))
     }
 
     /// The limit of memory, if there is one.
-    pub fn memory_limit(&self) -> usize {
+    pub(crate) fn memory_limit(&self) -> usize {
         self.limits.memory_bytes.unwrap_or(usize::MAX)
     }
 
@@ -141,7 +141,7 @@ impl<'a> Meter<'a> {
 
     /// Counts an expansion; says if the search must stop. `bytes` is asked only now and then.
     #[inline]
-    pub fn expand(&mut self, bytes: impl FnOnce() -> usize) -> Result<(), GaveUp> {
+    pub(crate) fn expand(&mut self, bytes: impl FnOnce() -> usize) -> Result<(), GaveUp> {
         if self.limits.expansions.is_some_and(|limit| self.expanded >= limit) {
             return Err(GaveUp::Expansions);
         }

@@ -30,7 +30,6 @@ pub(crate) use limits::Meter;
 pub use limits::{Countdown, GaveUp, Limits, Outcome, Unsolvable};
 pub(crate) use open_list::OpenList;
 pub(crate) use registry::{Registry, StateId};
-pub use spread::spread;
 pub(crate) use spread::{Errand, Spreader};
 
 use crate::ground::{GroundError, ground};
@@ -92,7 +91,7 @@ impl Engine {
 
 /// What a search did.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Statistics {
+pub(crate) struct Statistics {
     /// Expanded states until the first plan.
     pub expanded: u64,
     /// The same in work, roughly nanoseconds.
@@ -113,7 +112,7 @@ pub fn solve(task: &Task, options: &SearchOptions, limits: &Limits, cancel: &Ato
 }
 
 /// Searches for a plan and says how it went.
-pub fn solve_with_statistics(
+pub(crate) fn solve_with_statistics(
     task: &Task,
     options: &SearchOptions,
     limits: &Limits,
@@ -205,15 +204,6 @@ pub fn plan_with(
         Err(GroundError::GaveUp(reason)) => Ok(Outcome::GaveUp(reason)),
         Err(error) => Err(error),
     }
-}
-
-/// h_FF of the initial state with every action at cost one: how many actions a relaxed plan has. `None` if
-/// the goal is out of reach.
-pub fn relaxed_plan_cost(task: &Task) -> Option<u32> {
-    if !task.impossible.is_empty() {
-        return None;
-    }
-    Relaxation::new(task, Costs::Unit).hff(&task.init, &mut Vec::new())
 }
 
 /// h_max of the initial state with every action at cost one: no schedule of the task takes fewer steps.

@@ -26,7 +26,7 @@ impl Registry {
     }
 
     /// A registry whose first state is another one.
-    pub fn starting_in(task: &Task, start: &[u64]) -> Self {
+    pub(crate) fn starting_in(task: &Task, start: &[u64]) -> Self {
         let mut registry = Registry {
             words: task.state_words(),
             arena: Vec::new(),
@@ -61,7 +61,7 @@ impl Registry {
     }
 
     /// Records a cheaper way to reach a state.
-    pub fn set_origin(&mut self, state: StateId, parent: StateId, operator: OperatorId) {
+    pub(crate) fn set_origin(&mut self, state: StateId, parent: StateId, operator: OperatorId) {
         self.origin[state.0 as usize] = (parent, operator.0);
     }
 

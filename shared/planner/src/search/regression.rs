@@ -14,7 +14,7 @@ pub(super) struct Needs<'t> {
 
 impl<'t> Needs<'t> {
     /// After the whole plan, which ends in `state`.
-    pub fn of_goal(task: &'t Task, state: &[u64]) -> Self {
+    pub(crate) fn of_goal(task: &'t Task, state: &[u64]) -> Self {
         let exact = !task.axioms.is_empty() || task.has_numbers();
         let mut needs = Needs { task, of: vec![None; task.variables.len()], exact, state: state.to_vec() };
         task.goal.iter().for_each(|&fact| needs.need(fact));
@@ -61,7 +61,7 @@ impl<'t> Needs<'t> {
     }
 
     /// Whether a state will do.
-    pub fn are_met(&self, state: &[u64]) -> bool {
+    pub(crate) fn are_met(&self, state: &[u64]) -> bool {
         if self.exact {
             return self.state == state;
         }

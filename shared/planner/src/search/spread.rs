@@ -5,12 +5,11 @@
 //! plan then takes the one that is free soonest, and the plans found take fewer steps of the team.
 
 use std::rc::Rc;
-use std::sync::atomic::AtomicBool;
 
 use super::limits::Meter;
 use super::open_list::OpenList;
 use super::registry::{Registry, StateId};
-use super::{Limits, Prepared, eliminate, prepare};
+use super::{Prepared, prepare};
 use crate::heuristic::{Costs, Relaxation};
 use crate::successor::Successors;
 use crate::task::{FactId, OperatorId, Task};
@@ -23,20 +22,6 @@ const BASE: u32 = 4;
 
 /// What an operator costs that may not be used: more than all others of a plan.
 const FORBIDDEN: u32 = 1 << 20;
-
-/// Looks for such a plan within the limits. The work is counted in states looked at; see [`Limits::expansions`].
-pub fn spread(
-    task: &Task,
-    agent_of: &[u32],
-    limits: &Limits,
-    cancel: &AtomicBool,
-) -> Option<Vec<OperatorId>> {
-    let mut spreader = Spreader::new(task, agent_of)?;
-    let loads = vec![0; spreader.agents];
-    let errand = Errand { start: &task.init, goal: &task.goal, loads: &loads, only: None };
-    let plan = spreader.run(&errand, &mut Meter::new(limits, cancel))?;
-    Some(eliminate(task, plan))
-}
 
 /// Something to be done.
 pub(crate) struct Errand<'a> {

@@ -84,7 +84,7 @@ impl<'a, 't> Windows<'a, 't> {
     }
 
     /// The plan, or a cheaper one.
-    pub fn improve(&mut self, plan: Vec<OperatorId>, meter: &mut Meter<'_>) -> Vec<OperatorId> {
+    pub(crate) fn improve(&mut self, plan: Vec<OperatorId>, meter: &mut Meter<'_>) -> Vec<OperatorId> {
         let mut best = plan;
         loop {
             self.cut = false;

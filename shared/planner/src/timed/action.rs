@@ -110,7 +110,6 @@ impl TimedInterpreter {
     }
 
     /// See [`Interpreter::change_objects`].
-    #[doc(hidden)]
     pub fn change_objects(
         &mut self,
         domain: &Domain,

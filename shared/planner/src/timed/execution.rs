@@ -104,7 +104,7 @@ impl<'a> Execution<'a> {
     }
 
     /// Executes all moments, and gives the last state with its time. `observe` sees `offset` added to the steps' indices.
-    pub fn finish(
+    pub(crate) fn finish(
         mut self,
         offset: usize,
         observe: &mut dyn FnMut(Progress<'_>),
@@ -132,7 +132,7 @@ impl<'a> Execution<'a> {
     }
 
     /// Executes the next moment; `None` after the last step has ended.
-    pub fn next_moment(&mut self) -> Result<Option<Vec<Executed>>, StepFault> {
+    pub(crate) fn next_moment(&mut self) -> Result<Option<Vec<Executed>>, StepFault> {
         let Some(&(first, _)) = self.agenda.first().filter(|_| self.unfinished > 0) else { return Ok(None) };
         let mut together = Vec::new();
         while self

@@ -94,13 +94,13 @@ pub(super) struct Release([Ticks; 6]);
 
 impl Release {
     #[inline]
-    pub fn earliest(&self, how: Use) -> Ticks {
+    pub(crate) fn earliest(&self, how: Use) -> Ticks {
         self.0[how as usize]
     }
 
     /// Invariants hold on open intervals, so they need no separation.
     #[inline]
-    pub fn record(&mut self, how: Use, time: Ticks) {
+    pub(crate) fn record(&mut self, how: Use, time: Ticks) {
         for (earliest, next) in self.0.iter_mut().zip(Use::ALL) {
             if how.clashes(next) {
                 *earliest = (*earliest).max(time + Ticks::from(how != Use::Holds && next != Use::Holds));

@@ -16,7 +16,6 @@ use crate::plan::TimedStep;
 
 /// An event of a plan and its direct dependencies.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Happening {
     /// What happens.
     pub event: Event,
@@ -25,7 +24,6 @@ pub struct Happening {
     /// The indices of earlier happenings that it depends on, ascending.
     pub after: Vec<usize>,
     /// Its dependencies on steps that began before the plan.
-    #[doc(hidden)]
     pub after_running: Vec<AfterRunning>,
 }
 

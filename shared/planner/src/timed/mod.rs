@@ -10,7 +10,6 @@ mod execution;
 pub(crate) mod footprint;
 pub(crate) mod halves;
 mod happenings;
-mod overlap;
 mod planner;
 mod pool;
 pub(crate) mod running;
@@ -25,12 +24,9 @@ pub use execution::Event;
 pub(crate) use execution::Progress;
 pub use footprint::{Footprint, Target, Use};
 pub use happenings::Happening;
-pub use overlap::{Overlap, plan_overlapping};
-#[doc(hidden)]
 pub use planner::Improving;
 pub use planner::{TemporalOutcome, TemporalPlanner, TimedPlan};
 pub use schedule::{Constraints, schedule};
-pub use validate::validate_timed;
 pub use verdict::{Fault, Phase, StepFault, TimedVerdict, Validation};
 
 #[cfg(test)]

@@ -87,7 +87,12 @@ fn split<'a>(condition: &'a GroundCondition, bounds: &mut Vec<&'a GroundConditio
 
 impl Pool {
     /// The time from which there is always enough for a loan. In `state` all earlier loans are given back.
-    pub fn earliest(&self, timed: &TimedInterpreter, state: &mut WorldState, loan: &Loan<'_>) -> Ticks {
+    pub(crate) fn earliest(
+        &self,
+        timed: &TimedInterpreter,
+        state: &mut WorldState,
+        loan: &Loan<'_>,
+    ) -> Ticks {
         let Some(full) = state.values.get(loan.pool).copied() else { return self.next_start };
         let mut value = full;
         let blocking = self.running.iter().rev().find(|(_, amount)| {
@@ -100,11 +105,11 @@ impl Pool {
     }
 
     /// The first time from `start` on at which no loan ends: a number cannot be read while it changes.
-    pub fn clear_of_ends(&self, start: Ticks) -> Ticks {
+    pub(crate) fn clear_of_ends(&self, start: Ticks) -> Ticks {
         self.running.iter().fold(start, |start, (end, _)| start + Ticks::from(*end == start))
     }
 
-    pub fn lend(&mut self, loan: &Loan<'_>, start: Ticks, end: Ticks) {
+    pub(crate) fn lend(&mut self, loan: &Loan<'_>, start: Ticks, end: Ticks) {
         self.next_start = start + 1;
         self.running.retain(|(other, _)| *other > start);
         self.running.insert(self.running.partition_point(|(other, _)| *other <= end), (end, loan.amount));

@@ -42,7 +42,6 @@ impl Running {
 impl TimedInterpreter {
     /// What the start and the end of a running step use. `state` is that after its end, which no longer tells which
     /// conditional effects it has, so all count.
-    #[doc(hidden)]
     pub fn running_footprints(&self, state: &WorldState, action: &TimedAction) -> [Footprint; 2] {
         let moot = self.moot_reads(state, action);
         let last = if action.is_durative() { Moment::End } else { Moment::Start };

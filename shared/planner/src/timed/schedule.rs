@@ -45,13 +45,11 @@ impl<'a> Constraints<'a> {
     }
 
     /// The steps that began before the plan. Its initial state is that after their ends.
-    #[doc(hidden)]
     pub fn running(self, running: &'a [Running]) -> Self {
         Constraints { running, ..self }
     }
 
     /// Pairs of a running step and a step of the plan: the first ends before the second starts.
-    #[doc(hidden)]
     pub fn after_running(self, after_running: &'a [(usize, usize)]) -> Self {
         Constraints { after_running, ..self }
     }

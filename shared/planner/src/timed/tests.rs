@@ -8,6 +8,7 @@ use lamma_pddl::{Source, TimedDomain, parse_problem, parse_timed_domain};
 use super::*;
 use crate::plan::GroundAct;
 use crate::search::Limits;
+use crate::search::Unsolvable;
 use crate::validate::read_timed_plan;
 
 fn task(domain: &str, problem: &str) -> (TimedDomain, Problem) {
@@ -15,6 +16,17 @@ fn task(domain: &str, problem: &str) -> (TimedDomain, Problem) {
     let problem = Source::new("problem", format!("(define (problem p) (:domain d) {problem})"));
     let domain = parse_timed_domain(&domain).unwrap_or_else(|report| panic!("{report}")).value;
     (domain, parse_problem(&problem).unwrap_or_else(|report| panic!("{report}")).value)
+}
+
+/// Validates a plan of a task without timed literals, at the default tolerance.
+fn validate_timed(
+    timed: &TimedDomain,
+    problem: &Problem,
+    steps: &[crate::plan::TimedStep],
+) -> Result<TimedVerdict, crate::interpreter::InterpretError> {
+    let timing = lamma_pddl::Timing::new(timed.durative.clone(), Vec::new());
+    let timed = TimedInterpreter::new(&timed.domain, &problem.objects, &timing)?;
+    Ok(timed.validate(problem, steps, SEPARATION)?.verdict)
 }
 
 /// What the validator says of a plan.
@@ -101,7 +113,7 @@ const CELLAR: &str =
       :condition (and (at start (free)) (over all (light ?m)))
       :effect (and (at start (not (free))) (at end (mended ?f)) (at end (free))))";
 
-fn overlapping(burns: &[f64], fuses: usize) -> Overlap {
+fn overlapping(burns: &[f64], fuses: usize) -> TemporalOutcome {
     let matches: String = (0..burns.len()).map(|m| format!("m{m} ")).collect();
     let names: String = (0..fuses).map(|f| format!("f{f} ")).collect();
     let facts = burns.iter().enumerate().map(|(m, burns)| format!("(unused m{m}) (= (burns m{m}) {burns})"));
@@ -112,22 +124,35 @@ fn overlapping(burns: &[f64], fuses: usize) -> Overlap {
     );
     let (domain, problem) = task(CELLAR, &problem);
     let limits = Limits { expansions: Some(20_000), ..Limits::default() };
-    plan_overlapping(&domain, &problem, &limits, &AtomicBool::new(false)).expect("a meaningful task")
+    let timing = lamma_pddl::Timing::new(domain.durative.clone(), Vec::new());
+    TemporalPlanner::new(&domain.domain, &problem, &timing)
+        .plan(&limits, &AtomicBool::new(false))
+        .expect("a meaningful task")
 }
 
 #[test]
 fn a_match_that_burns_long_enough_is_struck() {
-    let Overlap::Found(steps) = overlapping(&[1.0, 1.5, 3.0], 1) else { panic!("no plan") };
+    let TemporalOutcome::Found(TimedPlan { steps, .. }) = overlapping(&[1.0, 1.5, 3.0], 1) else {
+        panic!("no plan")
+    };
     let acts: Vec<String> = steps.iter().map(|step| step.act.to_string()).collect();
     assert_eq!(acts, ["(strike m2)", "(mend f0 m2)"]);
-    let Overlap::Found(steps) = overlapping(&[5.0; 6], 8) else { panic!("no plan") };
+    let TemporalOutcome::Found(TimedPlan { steps, .. }) = overlapping(&[5.0; 6], 8) else {
+        panic!("no plan")
+    };
     assert!(steps.len() >= 12, "a match is enough for two fuses: {steps:?}");
 }
 
 #[test]
 fn only_what_is_out_of_reach_is_called_unsolvable() {
-    assert!(matches!(overlapping(&[1.0], 1), Overlap::NotFound(_)), "too short, which this does not prove");
-    assert_eq!(overlapping(&[], 1), Overlap::Unreachable(vec!["(mended f0)".into()]));
+    assert!(
+        matches!(overlapping(&[1.0], 1), TemporalOutcome::NotFound),
+        "too short, which this does not prove"
+    );
+    let TemporalOutcome::Unsolvable(Unsolvable::Unreachable(parts)) = overlapping(&[], 1) else {
+        panic!("not proved")
+    };
+    assert_eq!(parts, ["(mended f0)"]);
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! Validates plans of temporal tasks, with or without time stamps.
 
 use lamma_pddl::ast::Problem;
-use lamma_pddl::{TimedDomain, Timing};
 
 use super::action::TimedInterpreter;
 use super::clock::SEPARATION;
@@ -15,17 +14,6 @@ use crate::validate::CostKind;
 
 /// The last state of a plan and its time, or the verdict on a step that is not possible.
 type Ending = Result<(WorldState, f64), Validation>;
-
-/// Validates a plan of a task without timed literals, at the default tolerance.
-pub fn validate_timed(
-    timed: &TimedDomain,
-    problem: &Problem,
-    steps: &[TimedStep],
-) -> Result<TimedVerdict, InterpretError> {
-    let timing = Timing::new(timed.durative.clone(), Vec::new());
-    let timed = TimedInterpreter::new(&timed.domain, &problem.objects, &timing)?;
-    Ok(timed.validate(problem, steps, SEPARATION)?.verdict)
-}
 
 impl TimedInterpreter {
     /// Validates a timed plan. Happenings less than `tolerance` apart are simultaneous, and a duration may be off by
@@ -66,20 +54,6 @@ impl TimedInterpreter {
         match Execution::new(self, start, now, steps, tolerance).finish(0, observe) {
             Ok(end) => Ok(Ok(end)),
             Err(fault) => refuse(steps[fault.step].clone(), fault),
-        }
-    }
-
-    /// Validates a plan without time stamps: each action runs alone, for its default duration, and waits for timed
-    /// literals where it must.
-    pub fn validate_sequence(
-        &self,
-        problem: &Problem,
-        acts: &[GroundAct],
-    ) -> Result<Validation, InterpretError> {
-        let start = self.interpreter().initial(&problem.init)?;
-        match self.run_sequence(start, 0.0, acts, &mut |_| {})? {
-            Ok((state, time)) => self.conclude(problem, &state, acts.len(), time),
-            Err(refused) => Ok(refused),
         }
     }
 

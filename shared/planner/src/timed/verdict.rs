@@ -181,7 +181,6 @@ impl From<Moment> for Phase {
     }
 }
 
-#[doc(hidden)]
 impl From<TimedVerdict> for Validation {
     fn from(verdict: TimedVerdict) -> Validation {
         Validation { verdict, cause: None }

@@ -72,7 +72,6 @@ pub fn read_timed_plan(source: &Source) -> Result<Option<Vec<TimedStep>>, Report
 
 /// The plan in a file.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct WrittenPlan {
     /// In the order of the text.
     pub acts: Vec<GroundAct>,

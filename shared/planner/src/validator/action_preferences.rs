@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain};
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::{ActionPreference, Formula, TaskConstraints};
+use lamma_pddl::{ActionPreference, Formula, Name, TaskConstraints};
 
 use crate::interpreter::monitor::{Monitors, PROBLEM, Snapshot};
 use crate::interpreter::{InterpretError, Interpreter, WorldState};

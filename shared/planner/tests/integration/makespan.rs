@@ -12,7 +12,9 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, Init, Problem, TypedName};
 use lamma_pddl::{Name, Source, parse_condition, parse_domain};
-use lamma_planner::partial_order::{TeamStep, deorder, deorder_with};
+use lamma_planner::partial_order::TeamStep;
+
+use crate::deorder::deorder;
 use lamma_planner::{
     FactId, GroundAct, GroundCondition, GroundLimits, Interpreter, Literal, MakespanLimits, Milestone, Need,
     OperatorId, Plan, Scheduler, Task, WorldState, ground,
@@ -167,8 +169,7 @@ fn brute_force(world: &World, goal: &Condition, asked: &Order, length: usize) ->
     while let Some((plan, relied_on, state)) = open.pop() {
         if world.interpreter.holds(&state, &ground) {
             let steps = plan.iter().map(|&i: &usize| actions[i].clone()).collect();
-            let order =
-                deorder_with(&world.interpreter, &world.initial, steps, &ground, &[], &relied_on).unwrap();
+            let order = deorder(&world.interpreter, &world.initial, steps, &ground, &relied_on).unwrap();
             best = Some(best.map_or(order.makespan(), |b| b.min(order.makespan())));
             continue;
         }

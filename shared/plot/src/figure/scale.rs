@@ -19,7 +19,7 @@ fn rounded(value: f64) -> f64 {
 
 impl Scale {
     /// From a round number to a round number, in at most six steps.
-    pub fn linear(least: f64, most: f64) -> Scale {
+    pub(crate) fn linear(least: f64, most: f64) -> Scale {
         let (least, most) = match most - least {
             span if !span.is_finite() => (0.0, 1.0),
             span if span < 1e-6 => (least, least + 1.0),
@@ -38,7 +38,7 @@ impl Scale {
     }
 
     /// An axis that includes 0, or one by powers of ten. It reaches to the intervals' `ends`.
-    pub fn for_magnitudes(values: &[f64], ends: &[f64]) -> Scale {
+    pub(crate) fn for_magnitudes(values: &[f64], ends: &[f64]) -> Scale {
         let least = values.iter().copied().fold(f64::INFINITY, f64::min);
         let largest = values.iter().copied().fold(0.0, f64::max);
         if least < 0.0 {

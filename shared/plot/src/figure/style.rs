@@ -42,7 +42,7 @@ impl Style {
         )
     }
 
-    pub fn marker(&self, x: f64, y: f64) -> String {
+    pub(crate) fn marker(&self, x: f64, y: f64) -> String {
         let Style { colour, marker, .. } = self;
         let fill = if self.is_hollow { "white" } else { colour };
         format!(
@@ -50,7 +50,7 @@ impl Style {
         )
     }
 
-    pub fn interval(&self, x: f64, low: f64, high: f64) -> String {
+    pub(crate) fn interval(&self, x: f64, low: f64, high: f64) -> String {
         format!(
             "<path d=\"M{x:.1} {low:.1}m-3 0h6h-3V{high:.1}m-3 0h6\" fill=\"none\" stroke=\"{}\"/>",
             self.colour
@@ -58,7 +58,7 @@ impl Style {
     }
 
     /// Small text behind the series's marker.
-    pub fn note(&self, x: f64, y: f64, text: &str) -> String {
+    pub(crate) fn note(&self, x: f64, y: f64, text: &str) -> String {
         let (colour, text) = (self.colour, escaped(text));
         let marker = self.marker(x - 17.0, y - 3.5);
         format!(

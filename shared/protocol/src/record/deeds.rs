@@ -97,3 +97,14 @@ pub struct Happened {
     #[serde(flatten)]
     pub change: Change,
 }
+
+/// A fact that changes at a fixed time.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TimedFact {
+    /// Logical time.
+    pub time: f64,
+    /// The atom, in PDDL.
+    pub fact: String,
+    /// Whether it holds from then on.
+    pub holds: bool,
+}

@@ -27,7 +27,7 @@ pub(super) struct Landmarks {
 
 impl Landmarks {
     /// How many tables it takes to make them.
-    pub const TABLES: usize = 3 * LANDMARKS;
+    pub(crate) const TABLES: usize = 3 * LANDMARKS;
 
     /// Each landmark is a far place to which the bounds so far are bad, as seen from a random one.
     pub fn new(network: &Network) -> Landmarks {
@@ -58,17 +58,17 @@ impl Landmarks {
         all
     }
 
-    pub fn marks(&self, place: Place) -> Marks {
+    pub(crate) fn marks(&self, place: Place) -> Marks {
         self.marks[place]
     }
 
-    pub fn bound(&self, from: Place, to: Place) -> f64 {
+    pub(crate) fn bound(&self, from: Place, to: Place) -> f64 {
         if self.parts[from] == self.parts[to] { self.bound_to(from, &self.marks[to]) } else { f64::INFINITY }
     }
 
     /// The bound to the place with these marks.
     #[inline]
-    pub fn bound_to(&self, from: Place, to: &Marks) -> f64 {
+    pub(crate) fn bound_to(&self, from: Place, to: &Marks) -> f64 {
         // A landmark that neither place reaches gives NaN, which is never greater.
         let greater = |best: f32, other: f32| if other > best { other } else { best };
         // Four maxima side by side, which the processor finds at once.

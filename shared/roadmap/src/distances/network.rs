@@ -39,7 +39,7 @@ impl Lane {
     }
 
     /// The move, if this is an exit of a place.
-    pub fn leaving(&self, from: Place) -> Segment {
+    pub(crate) fn leaving(&self, from: Place) -> Segment {
         Segment { id: self.id as usize, from, to: self.other(), length: self.length, energy: self.energy }
     }
 }
@@ -115,23 +115,23 @@ impl Network {
         }
     }
 
-    pub fn count_energy(&mut self, turns: &[Turns<f64>]) {
+    pub(crate) fn count_energy(&mut self, turns: &[Turns<f64>]) {
         self.counts_energy = true;
         if turns.iter().flat_map(|it| it.iter().flatten()).any(|turn| turn.energy > 0.0) {
             self.turns = turns.to_vec();
         }
     }
 
-    pub fn has_turns(&self) -> bool {
+    pub(crate) fn has_turns(&self) -> bool {
         !self.turns.is_empty()
     }
 
-    pub fn turns_before(&self, segment: &Segment) -> &[Option<Turn<f64>>] {
+    pub(crate) fn turns_before(&self, segment: &Segment) -> &[Option<Turn<f64>>] {
         self.turns.get(segment.id).map_or(&[], |turns| turns)
     }
 
     /// `None` unless turns use energy.
-    pub fn poses(&mut self) -> Option<&PoseGraph> {
+    pub(crate) fn poses(&mut self) -> Option<&PoseGraph> {
         if self.has_turns() && self.poses.is_none() {
             let open =
                 (0..self.places).flat_map(|from| self.exits.open(from).map(move |it| it.leaving(from)));
@@ -163,22 +163,22 @@ impl Network {
     }
 
     /// Whether no open move leads to a place.
-    pub fn is_shut(&self, place: Place) -> bool {
+    pub(crate) fn is_shut(&self, place: Place) -> bool {
         self.entrances.open(place).next().is_none()
     }
 
     /// By place: the distance from the nearest root, along the open moves.
-    pub fn distances_from(&self, roots: impl IntoIterator<Item = Place>) -> Vec<f64> {
+    pub(crate) fn distances_from(&self, roots: impl IntoIterator<Item = Place>) -> Vec<f64> {
         self.spread(roots, |place| self.exits.open(place), |_, _| ())
     }
 
     /// By place: the distance to the nearest root, along the open moves.
-    pub fn distances_to(&self, roots: impl IntoIterator<Item = Place>) -> Vec<f64> {
+    pub(crate) fn distances_to(&self, roots: impl IntoIterator<Item = Place>) -> Vec<f64> {
         self.spread(roots, |place| self.entrances.open(place), |_, _| ())
     }
 
     /// The distances from some roots along the `lanes` of each place. `improved` is told of each lane that shortens a way.
-    pub fn spread<'a, L: Iterator<Item = &'a Lane>>(
+    pub(crate) fn spread<'a, L: Iterator<Item = &'a Lane>>(
         &self,
         roots: impl IntoIterator<Item = Place>,
         lanes: impl Fn(Place) -> L,
@@ -207,7 +207,7 @@ impl Network {
 
     /// By place: the distance to a target along the open moves, if all are equally long. It reads an eighth of the memory
     /// that [`Network::spread`] does, and so stays in the processor's cache.
-    pub fn uniform_distances_to(&mut self, to: Place) -> Option<Vec<f64>> {
+    pub(crate) fn uniform_distances_to(&mut self, to: Place) -> Option<Vec<f64>> {
         if !self.is_uniform {
             return None;
         }
@@ -233,7 +233,7 @@ impl Network {
     }
 
     /// The moves of a shortest way, by the distances to its target.
-    pub fn descent(&self, from: Place, distances: &[f64]) -> Vec<Segment> {
+    pub(crate) fn descent(&self, from: Place, distances: &[f64]) -> Vec<Segment> {
         let next = |place: Place| {
             // Only a move that gets strictly closer counts, so that a path cannot run in a circle.
             let closer = self.exits.open(place).filter(|lane| distances[lane.other()] < distances[place]);

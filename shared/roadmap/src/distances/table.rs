@@ -45,12 +45,12 @@ impl Table {
         Table { lengths: lengths.into(), energies }
     }
 
-    pub fn entries(&self) -> usize {
+    pub(crate) fn entries(&self) -> usize {
         self.lengths.len() + self.energies.len()
     }
 
     #[inline]
-    pub fn way(&self, from: Place) -> Way {
+    pub(crate) fn way(&self, from: Place) -> Way {
         let length = self.lengths[from];
         if length.is_infinite() {
             return Way::NONE;
@@ -60,7 +60,13 @@ impl Table {
 
     /// Repairs it after moves from the `origins` have closed or opened, by the method of Ramalingam and Reps. False if it has
     /// given up, which leaves the table useless.
-    pub fn repair(&mut self, network: &Network, to: Place, origins: &[Place], work: &mut usize) -> bool {
+    pub(crate) fn repair(
+        &mut self,
+        network: &Network,
+        to: Place,
+        origins: &[Place],
+        work: &mut usize,
+    ) -> bool {
         if network.has_turns() {
             return false;
         }

@@ -46,7 +46,7 @@ pub(super) struct Score {
 }
 
 impl Score {
-    pub fn is_feasible(&self) -> bool {
+    pub(crate) fn is_feasible(&self) -> bool {
         self.faults == 0 && self.lateness == 0
     }
 }
@@ -61,7 +61,7 @@ fn distance(project: &Project<'_>, timetable: &Timetable) -> f64 {
 
 impl Aim {
     /// The aim of a project whose jobs are urgent.
-    pub fn service(project: &Project<'_>) -> Aim {
+    pub(crate) fn service(project: &Project<'_>) -> Aim {
         let urgency = project.stages.iter().map(|stage| stage.spec.urgency).fold(0.0, f64::max);
         let mean_leg = 1.0 / project.travel.iter().map(|it| it.distance_per_tick).fold(0.0, f64::max);
         Aim::Sum {
@@ -74,7 +74,7 @@ impl Aim {
     }
 
     /// Less travel and earlier ends, in equal shares of this solution's, at its makespan.
-    pub fn polish(project: &Project<'_>, timetable: &Timetable) -> Aim {
+    pub(crate) fn polish(project: &Project<'_>, timetable: &Timetable) -> Aim {
         let cap = timetable.totals.makespan;
         Aim::Sum {
             per_distance: cap as f64 / distance(project, timetable).max(1.0),
@@ -86,7 +86,7 @@ impl Aim {
     }
 
     /// Needs the starts.
-    pub fn score(&self, project: &Project<'_>, timetable: &Timetable) -> Score {
+    pub(crate) fn score(&self, project: &Project<'_>, timetable: &Timetable) -> Score {
         let (totals, faults) = (timetable.totals, timetable.faults());
         let (length, lateness) = (totals.makespan.max(1) as f64, totals.lateness as f64);
         let (makespan, guide) = match *self {
@@ -113,7 +113,7 @@ impl Aim {
     }
 
     /// The usual prices, for a makespan of about `scale`.
-    pub fn prices(&self, scale: Time) -> Prices {
+    pub(crate) fn prices(&self, scale: Time) -> Prices {
         let mut prices = Prices {
             scale: scale.max(1),
             per_scale: 1.0 / scale.max(1) as f64,
@@ -134,7 +134,7 @@ impl Aim {
     }
 
     /// The prices of one round.
-    pub fn drawn_prices(&self, scale: Time, random: &mut Random) -> Prices {
+    pub(crate) fn drawn_prices(&self, scale: Time, random: &mut Random) -> Prices {
         let mut prices = self.prices(scale);
         if prices.sum.is_none() {
             prices.squarings = 1 + random.below(MOST_SQUARINGS) as u32;
@@ -178,7 +178,7 @@ impl Prices {
 
     /// The price of a node of this weight that ends at `end`, on a path of this length.
     #[inline]
-    pub fn end(&self, length: Time, end: Time, due: Time, weight: f64) -> f64 {
+    pub(crate) fn end(&self, length: Time, end: Time, due: Time, weight: f64) -> f64 {
         let late =
             self.overrun * (length - self.scale).max(0) as f64 + self.lateness * (end - due).max(0) as f64;
         late + self.sum.map_or(0.0, |(_, per_end)| per_end * weight * end as f64)

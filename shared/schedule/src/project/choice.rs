@@ -30,7 +30,13 @@ pub(super) struct Choice {
 impl Choice {
     /// Takes a lower price, unless it blinks. The caller then enters the gaps.
     #[inline]
-    pub fn is_replaced(&mut self, price: f64, start: Time, variant: usize, random: &mut Random) -> bool {
+    pub(crate) fn is_replaced(
+        &mut self,
+        price: f64,
+        start: Time,
+        variant: usize,
+        random: &mut Random,
+    ) -> bool {
         let is_better = price < self.price && (self.price == f64::INFINITY || !random.chance(BLINK));
         if is_better {
             (self.price, self.start, self.variant) = (price, start, variant);
@@ -38,7 +44,7 @@ impl Choice {
         is_better
     }
 
-    pub fn set_gap(&mut self, gap: Gap) {
+    pub(crate) fn set_gap(&mut self, gap: Gap) {
         self.gaps.clear();
         self.gaps.push(gap);
     }

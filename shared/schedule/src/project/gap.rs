@@ -52,7 +52,7 @@ impl Span {
     }
 
     #[inline]
-    pub fn end(&self) -> Time {
+    pub(crate) fn end(&self) -> Time {
         self.start + self.duration
     }
 }
@@ -97,7 +97,7 @@ impl<'a> Pricer<'a> {
     }
 
     /// A lower bound of the price of a path of this length through the job.
-    pub fn least_path(&self, length: Time) -> f64 {
+    pub(crate) fn least_path(&self, length: Time) -> f64 {
         self.prices.path(length).max(self.own_price)
     }
 
@@ -115,7 +115,7 @@ impl<'a> Pricer<'a> {
 
     /// The gap for an agent that sets out from another site, or at another time, than it does now.
     #[inline]
-    pub fn gap_from(&self, seat: usize, from: Site, departure: Time, fit: Fit) -> Gap {
+    pub(crate) fn gap_from(&self, seat: usize, from: Site, departure: Time, fit: Fit) -> Gap {
         let Pricer { project, timetable, prices, .. } = self;
         let (stage, travel) = (&project.stages[fit.stage], project.travel_of(fit.agent));
         let (own, spec) = (&timetable.seats[seat], &stage.spec);
@@ -151,7 +151,7 @@ impl<'a> Pricer<'a> {
 
     /// Under a sum: what a job's second node adds to the price of the first in the same gap. Both prices count the push
     /// of the later seats from the old times, and the first has `replaced` ticks of way that the second saves.
-    pub fn sum_in_one_gap(&self, first: &Gap, second: &Gap, replaced: Time) -> f64 {
+    pub(crate) fn sum_in_one_gap(&self, first: &Gap, second: &Gap, replaced: Time) -> f64 {
         let per_distance = self.prices.sum.map_or(0.0, |(per_distance, _)| per_distance);
         let per_tick = per_distance * self.project.travel_of(first.fit.agent).distance_per_tick;
         second.span.price - first.span.price + per_tick * (first.added - replaced) as f64

@@ -385,24 +385,24 @@ impl<'a> Project<'a> {
 
     /// The node at which an agent's route begins. The next node is its finish.
     #[inline]
-    pub fn origin_node(&self, agent: usize) -> usize {
+    pub(crate) fn origin_node(&self, agent: usize) -> usize {
         self.nodes.len() + 2 * agent
     }
 
     /// The seat of that node. The next seat is that of the finish.
     #[inline]
-    pub fn origin(&self, agent: usize) -> usize {
+    pub(crate) fn origin(&self, agent: usize) -> usize {
         self.seats + 2 * agent
     }
 
     #[inline]
-    pub fn travel_of(&self, agent: usize) -> &Travel {
+    pub(crate) fn travel_of(&self, agent: usize) -> &Travel {
         &self.travel[self.agents[agent].network]
     }
 
     /// The quickest way for a robot in this state to meet a need on the leg between two sites.
     #[inline]
-    pub fn detour(&self, robot: usize, state: usize, need: usize, from: Site, to: Site) -> Detour {
+    pub(crate) fn detour(&self, robot: usize, state: usize, need: usize, from: Site, to: Site) -> Detour {
         let travel = self.travel_of(robot);
         let mut best = Detour { time: NEVER, stage: PRESENCE, state };
         for &(stage, state) in &self.changeovers[self.problem.robots[robot].setups][state][need] {

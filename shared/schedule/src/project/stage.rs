@@ -18,7 +18,7 @@ pub(super) struct Stage {
 
 impl Stage {
     /// A station's part in a node, and the start and the end of a route.
-    pub fn presence(site: Site) -> Stage {
+    pub(crate) fn presence(site: Site) -> Stage {
         Stage { spec: Operation::at(site, 0), due: NEVER, steps: Vec::new() }
     }
 

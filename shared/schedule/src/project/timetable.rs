@@ -30,7 +30,7 @@ pub(super) struct Slot {
 
 impl Slot {
     #[inline]
-    pub fn seats(&self) -> Range<usize> {
+    pub(crate) fn seats(&self) -> Range<usize> {
         self.first_seat..self.first_seat + self.filled
     }
 }
@@ -182,7 +182,7 @@ impl Timetable {
     }
 
     /// Becomes a copy of another timetable, and reuses its own buffers for that.
-    pub fn adopt(&mut self, other: &Timetable) {
+    pub(crate) fn adopt(&mut self, other: &Timetable) {
         self.order.clone_from(&other.order);
         self.slots.clone_from(&other.slots);
         self.seats.clone_from(&other.seats);
@@ -194,11 +194,11 @@ impl Timetable {
     }
 
     #[inline]
-    pub fn is_placed(&self, node: usize) -> bool {
+    pub(crate) fn is_placed(&self, node: usize) -> bool {
         self.slots[node].filled > 0
     }
 
-    pub fn faults(&self) -> usize {
+    pub(crate) fn faults(&self) -> usize {
         self.routes.iter().map(|route| route.faults).sum()
     }
 
@@ -219,13 +219,13 @@ impl Timetable {
     }
 
     /// Frees the other nodes from the deadline of one that is left out.
-    pub fn give_up(&mut self, node: usize) {
+    pub(crate) fn give_up(&mut self, node: usize) {
         let slot = &mut self.slots[node];
         (slot.earliest, slot.duration, slot.due) = (0, 1, NEVER);
     }
 
     /// Adds an agent to a node. In the agent's route, the node comes where the list has it.
-    pub fn seat(
+    pub(crate) fn seat(
         &mut self,
         project: &Project<'_>,
         node: usize,
@@ -261,7 +261,7 @@ impl Timetable {
     }
 
     /// Starts every node as early as its window, its predecessors and its agents allow.
-    pub fn find_starts(&mut self, project: &Project<'_>) {
+    pub(crate) fn find_starts(&mut self, project: &Project<'_>) {
         self.bookings.resize(project.problem.resources.len(), Vec::new());
         for (bookings, resource) in self.bookings.iter_mut().zip(&project.problem.resources) {
             bookings.clear();
@@ -341,7 +341,7 @@ impl Timetable {
     }
 
     /// Sorts the list by the starts, and finds the tails and the latest starts.
-    pub fn find_tails(&mut self, project: &Project<'_>) {
+    pub(crate) fn find_tails(&mut self, project: &Project<'_>) {
         // The list is nearly sorted, so insertion sort takes about one pass.
         for index in 1..self.order.len() {
             let node = self.order[index];

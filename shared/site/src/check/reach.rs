@@ -38,7 +38,7 @@ impl Reach {
 
     /// Numbers each place by its region. A robot with this range can travel between the chargers of a region, and
     /// each place belongs to the region of its nearest charger. With an infinite range, regions are connected parts.
-    pub fn regions(&self, range: f64) -> Vec<usize> {
+    pub(crate) fn regions(&self, range: f64) -> Vec<usize> {
         let mut parent = Vec::from_iter(0..self.to_charger.len());
         for &(a, b, length) in &self.links {
             let (near, far) =

@@ -51,11 +51,11 @@ impl Row {
         self.error_at(&self.at, message)
     }
 
-    pub fn error_at(&self, at: &Origin, message: impl Display) -> WorldError {
+    pub(crate) fn error_at(&self, at: &Origin, message: impl Display) -> WorldError {
         at.error(format!("{}: {message}", self.title))
     }
 
-    pub fn get(&self, key: &str) -> Option<&Node> {
+    pub(crate) fn get(&self, key: &str) -> Option<&Node> {
         self.cells.iter().find(|(own, _)| *own == key).map(|(_, node)| node)
     }
 
@@ -65,12 +65,12 @@ impl Row {
     }
 
     /// The first of these keys that the row has.
-    pub fn first_of<'a>(&self, keys: &[&'a str]) -> Option<&'a str> {
+    pub(crate) fn first_of<'a>(&self, keys: &[&'a str]) -> Option<&'a str> {
         keys.iter().copied().find(|key| self.get(key).is_some())
     }
 
     /// A number of either sign.
-    pub fn signed(&self, key: &str) -> Result<Option<f64>> {
+    pub(crate) fn signed(&self, key: &str) -> Result<Option<f64>> {
         let Some(node) = self.get(key) else { return Ok(None) };
         let number = match &node.value {
             Value::Number(number) => Ok(*number),
@@ -85,7 +85,7 @@ impl Row {
         }
     }
 
-    pub fn positive(&self, key: &str) -> Result<Option<f64>> {
+    pub(crate) fn positive(&self, key: &str) -> Result<Option<f64>> {
         match (self.signed(key)?, self.get(key)) {
             (Some(number), Some(node)) if number < SMALLEST => {
                 Err(self.error_at(&node.at, format!("`{key}` must be at least {SMALLEST}, but is {number}")))
@@ -95,11 +95,11 @@ impl Row {
     }
 
     /// A positive number, where zero means the same as leaving the key out.
-    pub fn positive_or_zero(&self, key: &str) -> Result<Option<f64>> {
+    pub(crate) fn positive_or_zero(&self, key: &str) -> Result<Option<f64>> {
         if self.signed(key)? == Some(0.0) { Ok(None) } else { self.positive(key) }
     }
 
-    pub fn flag(&self, key: &str) -> Result<bool> {
+    pub(crate) fn flag(&self, key: &str) -> Result<bool> {
         let Some(node) = self.get(key) else { return Ok(false) };
         match scalar(node).unwrap_or_default().to_lowercase().as_str() {
             "true" | "yes" | "1" => Ok(true),
@@ -112,16 +112,16 @@ impl Row {
         self.get(key).map(|node| self.label(key, node)).transpose()
     }
 
-    pub fn required_name(&self, key: &str, what: &str) -> Result<Label> {
+    pub(crate) fn required_name(&self, key: &str, what: &str) -> Result<Label> {
         self.name(key)?.ok_or_else(|| self.error(format!("`{key}` is missing: set it to {what}")))
     }
 
-    pub fn names(&self, key: &str) -> Result<Vec<Label>> {
+    pub(crate) fn names(&self, key: &str) -> Result<Vec<Label>> {
         self.get(key).map_or(Ok(Vec::new()), |node| self.labels(key, node))
     }
 
     /// A list of names, or one text with semicolons between the names.
-    pub fn labels(&self, key: &str, node: &Node) -> Result<Vec<Label>> {
+    pub(crate) fn labels(&self, key: &str, node: &Node) -> Result<Vec<Label>> {
         if let Value::List(items) = &node.value {
             return items.iter().map(|item| self.label(key, item)).collect();
         }

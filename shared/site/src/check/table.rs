@@ -106,12 +106,12 @@ impl Table {
     }
 
     /// The row that a key of `user` refers to, if it has that key.
-    pub fn find_key(&self, user: &Row, key: &str) -> Result<Option<usize>> {
+    pub(crate) fn find_key(&self, user: &Row, key: &str) -> Result<Option<usize>> {
         user.name(key)?.map(|label| self.find(&label, user)).transpose()
     }
 
     /// The rows that a list in `user` refers to, each once.
-    pub fn find_all(&self, user: &Row, key: &str) -> Result<Vec<usize>> {
+    pub(crate) fn find_all(&self, user: &Row, key: &str) -> Result<Vec<usize>> {
         let mut found =
             user.names(key)?.iter().map(|label| self.find(label, user)).collect::<Result<Vec<_>>>()?;
         found.sort_unstable();

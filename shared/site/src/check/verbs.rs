@@ -33,12 +33,12 @@ impl Verbs {
         Ok(Verbs { listed: verbs.len(), verbs })
     }
 
-    pub fn get(&self, index: usize) -> &Verb {
+    pub(crate) fn get(&self, index: usize) -> &Verb {
         &self.verbs[index]
     }
 
     /// The index of a job's verb, which need not have a row in `[work]`.
-    pub fn index_of(&mut self, label: &Label) -> Result<usize> {
+    pub(crate) fn index_of(&mut self, label: &Label) -> Result<usize> {
         if let Some(index) = self.verbs.get_index_of(&label.name) {
             return Ok(index);
         }
@@ -49,13 +49,13 @@ impl Verbs {
     }
 
     /// The verb in `[work]` that a verb without a row may be a misspelling of.
-    pub fn similar_listed(&self, index: usize) -> Option<&Verb> {
+    pub(crate) fn similar_listed(&self, index: usize) -> Option<&Verb> {
         let listed = Vec::from_iter(self.verbs.keys().take(self.listed).map(Name::new));
         let similar = nearest(&self.verbs[index].label.name, &listed).filter(|_| index >= self.listed)?;
         self.verbs.get(similar.as_str())
     }
 
-    pub fn finish(self, jobs: &[Job]) -> Result<Vec<Verb>> {
+    pub(crate) fn finish(self, jobs: &[Job]) -> Result<Vec<Verb>> {
         let used = BTreeSet::from_iter(jobs.iter().map(|job| job.verb));
         let mut by_result: BTreeMap<&str, &Label> = BTreeMap::new();
         for (index, verb) in self.verbs.values().enumerate() {

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use lamma_pddl::internal::decode;
+use lamma_pddl::decode;
 use lamma_world::WorldError;
 
 use crate::error::Result;

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
-use lamma_world::internal::domain_files;
+use lamma_world::domain_files;
 
 use self::pddl::Pddl;
 use self::symbols::Symbols;

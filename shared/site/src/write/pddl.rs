@@ -32,7 +32,7 @@ pub(super) struct Action {
 impl Action {
     /// Keeps these robots at `?p`, and from doing anything else there. Moves need no such condition, since a robot that moves is
     /// at no place.
-    pub fn occupying(mut self, robots: &[impl AsRef<str>]) -> Action {
+    pub(crate) fn occupying(mut self, robots: &[impl AsRef<str>]) -> Action {
         let (mut conditions, mut effects) = (Vec::new(), Vec::new());
         for robot in robots.iter().map(AsRef::as_ref) {
             let free = format!("(robot-free {robot})");
@@ -58,19 +58,19 @@ pub(super) fn at_end(formula: impl AsRef<str>) -> String {
 }
 
 impl Pddl {
-    pub fn require(&mut self, requirements: &[&'static str]) {
+    pub(crate) fn require(&mut self, requirements: &[&'static str]) {
         self.requirements.extend(requirements);
     }
 
-    pub fn predicate(&mut self, name: &str, parameters: &str) {
+    pub(crate) fn predicate(&mut self, name: &str, parameters: &str) {
         self.predicates.insert(format!("({name} {parameters})"));
     }
 
-    pub fn function(&mut self, name: &str, parameters: &str) {
+    pub(crate) fn function(&mut self, name: &str, parameters: &str) {
         self.functions.insert(format!("({name} {parameters})"));
     }
 
-    pub fn fact(&mut self, predicate: &str, args: &[&str]) {
+    pub(crate) fn fact(&mut self, predicate: &str, args: &[&str]) {
         self.initially(predicate, format!("({predicate} {})", args.join(" ")));
     }
 
@@ -79,7 +79,7 @@ impl Pddl {
     }
 
     /// Makes a fact about one object hold from `opens` until `closes`.
-    pub fn window(&mut self, predicate: &str, object: &str, opens: Option<f64>, closes: Option<f64>) {
+    pub(crate) fn window(&mut self, predicate: &str, object: &str, opens: Option<f64>, closes: Option<f64>) {
         self.require(&[":timed-initial-literals"]);
         let fact = format!("({predicate} {object})");
         self.initially(predicate, opens.map_or(fact.clone(), |time| format!("(at {time} {fact})")));
@@ -101,7 +101,7 @@ impl Pddl {
         ));
     }
 
-    pub fn verbatim_action(&mut self, text: &str) {
+    pub(crate) fn verbatim_action(&mut self, text: &str) {
         self.actions.push(text.to_owned());
     }
 

@@ -70,7 +70,7 @@ impl Symbols {
     }
 
     /// The wanted name, with the suffix added until it is unused.
-    pub fn claim(&mut self, wanted: &str, suffix: &str) -> String {
+    pub(crate) fn claim(&mut self, wanted: &str, suffix: &str) -> String {
         let mut name = wanted.to_owned();
         while is_reserved(&name) || !self.taken.insert(name.clone()) {
             name = format!("{name}-{suffix}");

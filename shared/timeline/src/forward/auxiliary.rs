@@ -19,7 +19,7 @@ impl AuxiliaryGoals {
     }
 
     /// Notes the stocks that the exploration of a dead end has not reached.
-    pub fn note_dead_end(&mut self, state: &State<'_>, exploration: &Exploration) {
+    pub(crate) fn note_dead_end(&mut self, state: &State<'_>, exploration: &Exploration) {
         let graph = state.graph;
         for stock in graph.nodes.ids().filter(|&node| !exploration.is_reached(node) && is_stock(state, node))
         {
@@ -39,7 +39,7 @@ impl AuxiliaryGoals {
         nearest.chain(self.supplies.iter().copied()).collect()
     }
 
-    pub fn count_choice(&mut self, graph: &Relaxation, rule: RuleId) {
+    pub(crate) fn count_choice(&mut self, graph: &Relaxation, rule: RuleId) {
         self.supplies.shift_remove(&graph.rules[rule].head);
         if let Some(count) = graph.schema(rule).and_then(|schema| self.ahead.get_mut(&schema)) {
             *count = count.saturating_sub(1);

@@ -36,7 +36,7 @@ impl Bans {
     }
 
     /// Ends those whose time is over.
-    pub fn count_choice(&mut self, exploration: &mut Exploration) {
+    pub(crate) fn count_choice(&mut self, exploration: &mut Exploration) {
         (self.choices, self.lifts) = (self.choices + 1, 0);
         for (&rule, _) in self.bans.iter().filter(|(_, ban)| ban.until <= self.choices) {
             exploration.ban(rule, false);
@@ -44,7 +44,7 @@ impl Bans {
     }
 
     /// Ends them early. `None` if that has not helped before.
-    pub fn lift(&mut self, graph: &Relaxation, exploration: &mut Exploration) -> Option<()> {
+    pub(crate) fn lift(&mut self, graph: &Relaxation, exploration: &mut Exploration) -> Option<()> {
         self.lifts += 1;
         for &rule in
             self.bans.keys().filter(|&&rule| self.has_lifted_role_bans() || graph.action(rule).is_some())
@@ -55,12 +55,12 @@ impl Bans {
     }
 
     /// Whether the pass has been out of choices since its last one.
-    pub fn has_lifted(&self) -> bool {
+    pub(crate) fn has_lifted(&self) -> bool {
         self.lifts > 0
     }
 
     /// Whether other robots have not helped either.
-    pub fn has_lifted_role_bans(&self) -> bool {
+    pub(crate) fn has_lifted_role_bans(&self) -> bool {
         self.lifts > LIFTS_FOR_STEPS
     }
 }

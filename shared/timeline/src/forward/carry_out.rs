@@ -45,18 +45,18 @@ pub(super) struct Builder<'a> {
 }
 
 impl Builder<'_> {
-    pub fn cast(&self, rule: RuleId) -> Option<Cast> {
+    pub(crate) fn cast(&self, rule: RuleId) -> Option<Cast> {
         Cast::new(&self.state, &self.exploration, self.goals, rule)
     }
 
     /// Adds the steps by which the last exploration has reached a node, and returns the rule of the last one.
-    pub fn reach(&mut self, node: NodeId) -> Option<RuleId> {
+    pub(crate) fn reach(&mut self, node: NodeId) -> Option<RuleId> {
         let rule = self.supporting_action(node)?;
         self.carry_out(self.cast(rule)?).ok().map(|()| rule)
     }
 
     /// After a failure, some of the steps may have been added.
-    pub fn carry_out(&mut self, first: Cast) -> Result<(), Obstacle> {
+    pub(crate) fn carry_out(&mut self, first: Cast) -> Result<(), Obstacle> {
         let mark = self.state.mark();
         let mut stack = vec![self.pending(first)?];
         let mut explorations = 0;

@@ -88,7 +88,7 @@ impl Cast {
     }
 
     /// The nodes that are brought about for it, and what their steps and its own do to shared fluents.
-    pub fn consequences(
+    pub(crate) fn consequences(
         &self,
         state: &State<'_>,
         exploration: &Exploration,

@@ -46,7 +46,7 @@ pub(super) struct Chooser<'c, 'a> {
 
 impl Chooser<'_, '_> {
     /// The choice, if there is any, and the effort of making it.
-    pub fn choose(&self) -> (Option<Choice>, u64) {
+    pub(crate) fn choose(&self) -> (Option<Choice>, u64) {
         let (graph, exploration) = (self.builder.state.graph, &self.builder.exploration);
         let choices = self.relaxed.choices(graph, exploration);
         let mut casts = Vec::from_iter(choices.iter().map(|_| None));

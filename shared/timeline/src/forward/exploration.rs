@@ -118,41 +118,41 @@ impl Exploration {
         }
     }
 
-    pub fn is_reached(&self, node: NodeId) -> bool {
+    pub(crate) fn is_reached(&self, node: NodeId) -> bool {
         self.labels[node].time < NEVER
     }
 
-    pub fn work(&self, graph: &Relaxation, rule: RuleId) -> Ticks {
+    pub(crate) fn work(&self, graph: &Relaxation, rule: RuleId) -> Ticks {
         self.rules[rule].cost - graph.rules[rule].delay
     }
 
-    pub fn add_work(&mut self, rule: RuleId, work: Ticks) {
+    pub(crate) fn add_work(&mut self, rule: RuleId, work: Ticks) {
         self.rules[rule].cost += work;
     }
 
-    pub fn release(&self, rule: RuleId) -> Ticks {
+    pub(crate) fn release(&self, rule: RuleId) -> Ticks {
         self.releases[rule]
     }
 
-    pub fn postpone(&mut self, rule: RuleId, release: Ticks) {
+    pub(crate) fn postpone(&mut self, rule: RuleId, release: Ticks) {
         self.releases[rule] = release.min(BAN - 1);
     }
 
     /// A rule's release without its ban.
-    pub fn postponement(&self, rule: RuleId) -> Ticks {
+    pub(crate) fn postponement(&self, rule: RuleId) -> Ticks {
         self.releases[rule] % BAN
     }
 
-    pub fn ban(&mut self, rule: RuleId, is_banned: bool) {
+    pub(crate) fn ban(&mut self, rule: RuleId, is_banned: bool) {
         self.releases[rule] = self.postponement(rule) + if is_banned { BAN } else { 0 };
     }
 
-    pub fn is_banned(&self, rule: RuleId) -> bool {
+    pub(crate) fn is_banned(&self, rule: RuleId) -> bool {
         self.releases[rule] >= BAN
     }
 
     /// Runs the exploration with `work` added to each of these rules.
-    pub fn run_avoiding(&mut self, state: &mut State<'_>, rules: &[RuleId], work: Ticks) {
+    pub(crate) fn run_avoiding(&mut self, state: &mut State<'_>, rules: &[RuleId], work: Ticks) {
         rules.iter().for_each(|&rule| self.add_work(rule, work));
         self.run(state);
         rules.iter().for_each(|&rule| self.add_work(rule, -work));
@@ -165,7 +165,7 @@ impl Exploration {
 
     /// Runs the exploration as if all that holds had held since time 0. Then the nearest way is taken, however long one
     /// has to wait for it.
-    pub fn run_without_waits(&mut self, state: &mut State<'_>) {
+    pub(crate) fn run_without_waits(&mut self, state: &mut State<'_>) {
         self.run_from(state, |since| if since < NEVER { 0 } else { NEVER });
     }
 

@@ -76,12 +76,12 @@ impl Goals {
     }
 
     /// From when on a step may reach a node, by these releases.
-    pub fn release(&self, node: NodeId, releases: &[Option<Ticks>]) -> Option<Ticks> {
+    pub(crate) fn release(&self, node: NodeId, releases: &[Option<Ticks>]) -> Option<Ticks> {
         self.owners.get(&node).map_or(Some(0), |&position| releases[position])
     }
 
     /// Whether this robot may do the step that reaches a node.
-    pub fn allows(&self, node: NodeId, actor: Object) -> bool {
+    pub(crate) fn allows(&self, node: NodeId, actor: Object) -> bool {
         let robots = self.owners.get(&node).and_then(|&position| self.demands[position].robots.as_ref());
         robots.is_none_or(|robots| robots.contains(&actor))
     }

@@ -88,7 +88,7 @@ impl ForwardSearch {
     }
 
     /// The makespan or service time of the best plan, with the costs of its steps.
-    pub fn objective(&self) -> Option<Ticks> {
+    pub(crate) fn objective(&self) -> Option<Ticks> {
         self.best.as_ref().map(|(objective, _)| *objective)
     }
 
@@ -98,12 +98,12 @@ impl ForwardSearch {
     }
 
     /// Makes passes until one has a plan, within the model's limit of effort.
-    pub fn find_plan(&mut self, model: &mut Model, is_late: &dyn Fn() -> bool) {
+    pub(crate) fn find_plan(&mut self, model: &mut Model, is_late: &dyn Fn() -> bool) {
         while self.best.is_none() && self.passes < MOST_FAILURES && self.pass(model, is_late) {}
     }
 
     /// Makes at most so many more, if there is a plan.
-    pub fn improve(&mut self, model: &mut Model, most_passes: usize, is_late: &dyn Fn() -> bool) {
+    pub(crate) fn improve(&mut self, model: &mut Model, most_passes: usize, is_late: &dyn Fn() -> bool) {
         let last = self.passes.saturating_add(most_passes);
         while self.best.is_some() && self.passes < last && self.pass(model, is_late) {}
     }

@@ -93,20 +93,20 @@ impl Policy {
         graph.schema(rule).map_or(PLAIN, |schema| self.actions[&schema])
     }
 
-    pub fn work(&self, graph: &Relaxation, rule: RuleId) -> Ticks {
+    pub(crate) fn work(&self, graph: &Relaxation, rule: RuleId) -> Ticks {
         (self.work_weight * self.bias(graph, rule).weight * graph.rules[rule].duration as f64) as Ticks
     }
 
     /// The actions of which steps are done ahead, each with their number.
-    pub fn ahead(&self) -> impl Iterator<Item = (SchemaId, usize)> {
+    pub(crate) fn ahead(&self) -> impl Iterator<Item = (SchemaId, usize)> {
         self.actions.iter().map(|(&schema, action)| (schema, action.ahead)).filter(|(_, count)| *count > 0)
     }
 
-    pub fn last_resort(&self) -> Ticks {
+    pub(crate) fn last_resort(&self) -> Ticks {
         LAST_RESORT * self.unit
     }
 
-    pub fn repeats(&self, graph: &Relaxation, rule: RuleId) -> usize {
+    pub(crate) fn repeats(&self, graph: &Relaxation, rule: RuleId) -> usize {
         let head = graph.rules[rule].head;
         match graph.nodes[head] {
             Node::Change(_, Direction::Up | Direction::Down) => {
@@ -117,7 +117,14 @@ impl Policy {
     }
 
     /// By how much a step counts as later than its start. `tail` follows its effect.
-    pub fn delay(&self, graph: &Relaxation, rule: RuleId, goal: NodeId, slack: Ticks, tail: Ticks) -> Ticks {
+    pub(crate) fn delay(
+        &self,
+        graph: &Relaxation,
+        rule: RuleId,
+        goal: NodeId,
+        slack: Ticks,
+        tail: Ticks,
+    ) -> Ticks {
         let noise = Random::new(self.seed + rule.index() as u64).unit() * self.noise as f64;
         (self.slack_weight * slack as f64 - self.tail_weight * (tail + graph.rules[rule].delay) as f64
             + noise) as Ticks
@@ -126,7 +133,13 @@ impl Policy {
     }
 
     /// The policy for the pass of this number: first the presets, then one for each supplier, then random changes of this one.
-    pub fn next(&self, pass: usize, has_plan: bool, summary: &PassSummary, random: &mut Random) -> Policy {
+    pub(crate) fn next(
+        &self,
+        pass: usize,
+        has_plan: bool,
+        summary: &PassSummary,
+        random: &mut Random,
+    ) -> Policy {
         let mut next = self.clone();
         match (pass, self.suppliers.get(pass.wrapping_sub(PRESET_POLICIES))) {
             (0, _) => {}

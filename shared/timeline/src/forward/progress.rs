@@ -28,12 +28,12 @@ impl Progress {
         Progress { best_margins, idle_choices: 0, histories: Map::default(), reported: Set::default() }
     }
 
-    pub fn has_stalled(&self, state: &State<'_>) -> bool {
+    pub(crate) fn has_stalled(&self, state: &State<'_>) -> bool {
         self.idle_choices > MOST_IDLE_CHOICES + PER_ROBOT * state.graph.free.len()
     }
 
     /// If the steps since a mark undo all that was done for a goal from some choice on: the rule of that choice.
-    pub fn find_cycle(&mut self, state: &State<'_>, mark: Mark, goal: NodeId) -> Option<RuleId> {
+    pub(crate) fn find_cycle(&mut self, state: &State<'_>, mark: Mark, goal: NodeId) -> Option<RuleId> {
         let (history, hash) = (self.histories.get(&goal)?, self.hash(state, mark, goal));
         let first = history
             .iter()
@@ -44,7 +44,7 @@ impl Progress {
         (!self.reported.swap_remove(&(goal, hash)) && self.reported.insert((goal, hash))).then_some(rule)
     }
 
-    pub fn record(
+    pub(crate) fn record(
         &mut self,
         state: &State<'_>,
         mark: Mark,

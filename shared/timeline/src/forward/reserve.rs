@@ -13,7 +13,7 @@ pub(super) enum Added {
 
 impl Builder<'_> {
     /// Carries out a step, unless a robot runs out on the way or, with `keeps_reserve`, could not refill afterwards.
-    pub fn carry_out_or_refill(&mut self, cast: Cast, keeps_reserve: bool) -> Result<Added, Obstacle> {
+    pub(crate) fn carry_out_or_refill(&mut self, cast: Cast, keeps_reserve: bool) -> Result<Added, Obstacle> {
         let (graph, ground, mark) = (self.state.graph, &self.state.model.ground, self.state.mark());
         let refillable = graph.refills.iter().filter(|(_, refill)| self.exploration.is_reached(**refill));
         let fuels = Set::from_iter(refillable.map(|(fuel, _)| *fuel));

@@ -79,14 +79,14 @@ impl<'a> State<'a> {
     }
 
     /// The final value without the steps since a mark.
-    pub fn value_before(&self, mark: Mark, fluent: Fluent) -> f64 {
+    pub(crate) fn value_before(&self, mark: Mark, fluent: Fluent) -> f64 {
         let first = self.steps.get(mark.steps).map(|step| step.id);
         let is_older = |owner| !matches!(owner, Owner::Step(id, _) if first.is_some_and(|first| id >= first));
         let older = self.timelines.of(fluent).writes().iter().filter(|write| is_older(write.owner));
         older.fold(self.model.ground.fluents[fluent].initial, |value, write| write.change.applied_to(value))
     }
 
-    pub fn holds(&self, node: NodeId) -> bool {
+    pub(crate) fn holds(&self, node: NodeId) -> bool {
         match &self.graph.nodes[node] {
             Node::Disjunction(condition) => self.satisfies(condition),
             _ => self.since[node] < NEVER,
@@ -103,14 +103,14 @@ impl<'a> State<'a> {
         }
     }
 
-    pub fn margin_after(&self, condition: &Condition, changes: &[(Fluent, Direction)]) -> f64 {
+    pub(crate) fn margin_after(&self, condition: &Condition, changes: &[(Fluent, Direction)]) -> f64 {
         condition.margin(&|fluent| {
             let own = changes.iter().filter(|(own, _)| *own == fluent);
             own.fold(self.value(fluent), |value, (_, direction)| direction.applied_to(value))
         })
     }
 
-    pub fn satisfies(&self, condition: &Condition) -> bool {
+    pub(crate) fn satisfies(&self, condition: &Condition) -> bool {
         condition.evaluate(&|fluent| self.value(fluent), &mut Vec::new())
     }
 
@@ -141,7 +141,7 @@ impl<'a> State<'a> {
     }
 
     /// The first start for a step that goes on from this state. It may fill a gap of what it only borrows.
-    pub fn earliest_start(&self, operator: &Operator, needs: &[NodeId]) -> Ticks {
+    pub(crate) fn earliest_start(&self, operator: &Operator, needs: &[NodeId]) -> Ticks {
         let is_borrowed = |fluent| borrows(operator, fluent);
         let mut start = 0;
         for &need in needs.iter().filter(|&&need| self.since[need] < NEVER) {
@@ -204,7 +204,7 @@ impl<'a> State<'a> {
     }
 
     /// If the last step is an envelope, lets what it provides while it runs count as holding.
-    pub fn open_windows(&mut self, rule: RuleId, mark: Mark) {
+    pub(crate) fn open_windows(&mut self, rule: RuleId, mark: Mark) {
         let Some(step) = self.steps.last().filter(|_| self.graph.is_envelope(rule)).cloned() else { return };
         let envelope =
             Envelope { rule, step: self.steps.len() - 1, start: step.start, end: step.end(), mark };
@@ -222,7 +222,7 @@ impl<'a> State<'a> {
     }
 
     /// Those by which conditions hold, the latest first.
-    pub fn windows(&self) -> impl Iterator<Item = Window> {
+    pub(crate) fn windows(&self) -> impl Iterator<Item = Window> {
         self.windows.iter().rev().copied().filter(|window| window.envelope.start == self.since[window.node])
     }
 
@@ -231,7 +231,7 @@ impl<'a> State<'a> {
     }
 
     /// Those whose ends still lack something.
-    pub fn unfinished_envelopes(&self) -> impl Iterator<Item = Envelope> {
+    pub(crate) fn unfinished_envelopes(&self) -> impl Iterator<Item = Envelope> {
         self.envelopes.iter().copied().filter(|envelope| {
             let mut needs =
                 self.steps[envelope.step].operator.needs.iter().filter(|need| need.phase == Phase::End);
@@ -240,7 +240,7 @@ impl<'a> State<'a> {
     }
 
     /// An envelope whose end gets what it needs, but so much too late.
-    pub fn overdue_envelope(&self) -> Option<(Envelope, Ticks)> {
+    pub(crate) fn overdue_envelope(&self) -> Option<(Envelope, Ticks)> {
         self.unfinished_envelopes().find_map(|envelope| {
             let needs = self.graph.final_needs(envelope.rule);
             let last = needs.iter().map(|&need| self.reached_at(need)).max().unwrap_or(0);
@@ -249,7 +249,7 @@ impl<'a> State<'a> {
     }
 
     /// When the last step ends that has changed what a condition reads.
-    pub fn reached_at(&self, node: NodeId) -> Ticks {
+    pub(crate) fn reached_at(&self, node: NodeId) -> Ticks {
         let (Node::Simple(condition) | Node::Disjunction(condition)) = &self.graph.nodes[node] else {
             return 0;
         };
@@ -269,7 +269,7 @@ impl<'a> State<'a> {
         self.timelines.makespan()
     }
 
-    pub fn written_since(&self, mark: Mark) -> Set<Fluent> {
+    pub(crate) fn written_since(&self, mark: Mark) -> Set<Fluent> {
         self.steps[mark.steps..]
             .iter()
             .flat_map(|step| &step.operator.writes)
@@ -277,11 +277,11 @@ impl<'a> State<'a> {
             .collect()
     }
 
-    pub fn mark(&self) -> Mark {
+    pub(crate) fn mark(&self) -> Mark {
         Mark { steps: self.steps.len(), changes: self.changes.len() }
     }
 
-    pub fn go_back(&mut self, mark: Mark) {
+    pub(crate) fn go_back(&mut self, mark: Mark) {
         for step in self.steps.drain(mark.steps..).rev() {
             self.timelines.remove(&self.model.ground, &step);
         }
@@ -293,7 +293,7 @@ impl<'a> State<'a> {
     }
 
     /// Whether the goal holds, and the ends of envelopes have what they need.
-    pub fn is_solved(&self) -> bool {
+    pub(crate) fn is_solved(&self) -> bool {
         let is_reached = |&goal: &NodeId| match &self.graph.nodes[goal] {
             Node::Simple(condition) | Node::Disjunction(condition) => self.satisfies(condition),
             _ => false,

@@ -55,7 +55,7 @@ struct Match {
 
 impl Grounder {
     /// Whether some action can raise a fluent, or else lower it, as far as static facts tell.
-    pub fn can_change(&mut self, fluent: Fluent, is_up: bool) -> bool {
+    pub(crate) fn can_change(&mut self, fluent: Fluent, is_up: bool) -> bool {
         if let Some(known) = self.fluents[fluent].can_change[usize::from(is_up)] {
             return known;
         }
@@ -67,7 +67,7 @@ impl Grounder {
     }
 
     /// The operators of all robots that can raise a fluent, or else lower it.
-    pub fn changers(&mut self, fluent: Fluent, is_up: bool) -> Rc<[Rc<Operator>]> {
+    pub(crate) fn changers(&mut self, fluent: Fluent, is_up: bool) -> Rc<[Rc<Operator>]> {
         if let Some(known) = self.changers.get(&(fluent, is_up)) {
             return known.clone();
         }
@@ -79,24 +79,24 @@ impl Grounder {
         operators
     }
 
-    pub fn forget_changers(&mut self) {
+    pub(crate) fn forget_changers(&mut self) {
         self.changers.clear();
     }
 
     /// A few of them.
-    pub fn sample_changers(&mut self, fluent: Fluent, is_up: bool) -> Vec<Rc<Operator>> {
+    pub(crate) fn sample_changers(&mut self, fluent: Fluent, is_up: bool) -> Vec<Rc<Operator>> {
         let matches = self.matches_on(fluent, is_up, 8);
         self.operators(matches)
     }
 
     /// Whether a thing can be put down in ways that are of no use to a robot that moves it alone.
-    pub fn has_stopovers(&self, variable: VariableId) -> bool {
+    pub(crate) fn has_stopovers(&self, variable: VariableId) -> bool {
         let own = &self.variables.all[variable];
         own.is_thing() && !self.variables.groups[own.group].stopovers.is_empty()
     }
 
     /// What one robot can do to a variable. `None` if that is too much to list.
-    pub fn transitions(
+    pub(crate) fn transitions(
         &mut self,
         variable: VariableId,
         actor: RobotId,
@@ -176,7 +176,7 @@ impl Grounder {
     }
 
     /// The operator of an action with these arguments.
-    pub fn instance(&mut self, schema: SchemaId, args: &[Object]) -> Option<Operator> {
+    pub(crate) fn instance(&mut self, schema: SchemaId, args: &[Object]) -> Option<Operator> {
         let mut binding = Binding::from_elem(unbound(), self.schemas[schema].slots);
         let join = self.join(schema, None);
         let fits = args.len() == join.parameters.len()

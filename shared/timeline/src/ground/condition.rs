@@ -33,11 +33,11 @@ impl Condition {
         if holds { Condition::TRUE } else { Condition::FALSE }
     }
 
-    pub fn is_true(&self) -> bool {
+    pub(crate) fn is_true(&self) -> bool {
         matches!(self, Condition::All(parts) if parts.is_empty())
     }
 
-    pub fn is_false(&self) -> bool {
+    pub(crate) fn is_false(&self) -> bool {
         matches!(self, Condition::Any(parts) if parts.is_empty())
     }
 
@@ -59,7 +59,7 @@ impl Condition {
         }
     }
 
-    pub fn conjuncts(&self) -> &[Condition] {
+    pub(crate) fn conjuncts(&self) -> &[Condition] {
         match self {
             Condition::All(parts) => parts,
             other => std::slice::from_ref(other),
@@ -67,7 +67,7 @@ impl Condition {
     }
 
     /// Whether it holds for these values. Adds to `reasons` the ranges within which the answer stays the same.
-    pub fn evaluate(&self, value: &dyn Fn(Fluent) -> f64, reasons: &mut Vec<(Fluent, Range)>) -> bool {
+    pub(crate) fn evaluate(&self, value: &dyn Fn(Fluent) -> f64, reasons: &mut Vec<(Fluent, Range)>) -> bool {
         match self {
             Condition::All(parts) | Condition::Any(parts) => {
                 let decisive = matches!(self, Condition::Any(_));
@@ -110,7 +110,7 @@ impl Condition {
         }
     }
 
-    pub fn visit_fluents(&self, visit: &mut dyn FnMut(Fluent)) {
+    pub(crate) fn visit_fluents(&self, visit: &mut dyn FnMut(Fluent)) {
         match self {
             Condition::All(parts) | Condition::Any(parts) => {
                 parts.iter().for_each(|part| part.visit_fluents(visit))
@@ -134,7 +134,7 @@ impl Number {
     }
 
     /// Its value. Adds the fluents that it reads to `reasons`.
-    pub fn evaluate(
+    pub(crate) fn evaluate(
         &self,
         value: &dyn Fn(Fluent) -> f64,
         duration: f64,
@@ -148,7 +148,7 @@ impl Number {
         self.value(&mut read, duration)
     }
 
-    pub fn visit_fluents(&self, visit: &mut dyn FnMut(Fluent)) {
+    pub(crate) fn visit_fluents(&self, visit: &mut dyn FnMut(Fluent)) {
         match self {
             Number::Fluent(fluent) => visit(*fluent),
             Number::Operation(_, operands) => {
@@ -160,7 +160,12 @@ impl Number {
 
     /// The values of one fluent for which it compares so to zero while the others keep theirs. `None` if it does not
     /// depend linearly on that fluent.
-    pub fn solve(&self, by: Comparison, unknown: Fluent, others: &dyn Fn(Fluent) -> f64) -> Option<Range> {
+    pub(crate) fn solve(
+        &self,
+        by: Comparison,
+        unknown: Fluent,
+        others: &dyn Fn(Fluent) -> f64,
+    ) -> Option<Range> {
         let at = |x: f64| {
             let value = |fluent| if fluent == unknown { x } else { others(fluent) };
             self.evaluate(&value, 0.0, &mut Vec::new())

@@ -63,7 +63,7 @@ pub(super) struct Join<'a> {
 
 impl Join<'_> {
     /// Binds a term. `false` if it has another object already, or the object is of another type.
-    pub fn unify(&self, term: Term, object: Object, binding: &mut Binding) -> bool {
+    pub(crate) fn unify(&self, term: Term, object: Object, binding: &mut Binding) -> bool {
         match term {
             Term::Slot(slot) if binding[slot] == unbound() => {
                 binding[slot] = object;
@@ -75,7 +75,7 @@ impl Join<'_> {
     }
 
     /// Visits each way to complete the binding.
-    pub fn extend(
+    pub(crate) fn extend(
         &self,
         binding: &Binding,
         visit: &mut dyn FnMut(&Binding) -> ControlFlow<()>,

@@ -101,11 +101,11 @@ impl Term {
 }
 
 impl Atom {
-    pub fn arguments(&self, binding: &[Object]) -> Arguments {
+    pub(crate) fn arguments(&self, binding: &[Object]) -> Arguments {
         self.args.iter().map(|term| term.object(binding)).collect()
     }
 
-    pub fn mentions(&self, slot: usize) -> bool {
+    pub(crate) fn mentions(&self, slot: usize) -> bool {
         self.args.contains(&Term::Slot(slot))
     }
 }
@@ -122,7 +122,7 @@ impl Outcome {
     }
 
     /// Whether it can make a fact true or a number greater, or else the opposite.
-    pub fn moves(&self, is_up: bool) -> bool {
+    pub(crate) fn moves(&self, is_up: bool) -> bool {
         match self {
             Outcome::Fact(holds) => *holds == is_up,
             Outcome::Number(AssignOp::Assign, _) => true,
@@ -133,7 +133,7 @@ impl Outcome {
 }
 
 impl Formula {
-    pub fn into_conjuncts(self) -> Vec<Formula> {
+    pub(crate) fn into_conjuncts(self) -> Vec<Formula> {
         match self {
             Formula::And(parts) => parts.into_iter().flat_map(Formula::into_conjuncts).collect(),
             Formula::Or(mut parts) if parts.len() == 1 => parts.remove(0).into_conjuncts(),
@@ -151,7 +151,7 @@ impl Formula {
         }
     }
 
-    pub fn mentions(&self, slot: usize) -> bool {
+    pub(crate) fn mentions(&self, slot: usize) -> bool {
         match self {
             Formula::And(parts) | Formula::Or(parts) => parts.iter().any(|part| part.mentions(slot)),
             Formula::Forall(_, body) | Formula::Exists(_, body) => body.mentions(slot),
@@ -173,7 +173,7 @@ impl Formula {
         }
     }
 
-    pub fn visit_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
+    pub(crate) fn visit_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
         match self {
             Formula::And(parts) | Formula::Or(parts) => {
                 parts.iter().for_each(|part| part.visit_symbols(visit));
@@ -186,7 +186,7 @@ impl Formula {
     }
 
     /// How many leaves it has once its quantifiers are written out.
-    pub fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         match self {
             Formula::And(parts) | Formula::Or(parts) => {
                 parts.iter().fold(0, |sum, part| sum.saturating_add(part.size()))
@@ -200,7 +200,7 @@ impl Formula {
 }
 
 impl Expression {
-    pub fn mentions(&self, slot: usize) -> bool {
+    pub(crate) fn mentions(&self, slot: usize) -> bool {
         match self {
             Expression::Function(atom) => atom.mentions(slot),
             Expression::Operation(_, operands) => operands.iter().any(|operand| operand.mentions(slot)),
@@ -208,7 +208,7 @@ impl Expression {
         }
     }
 
-    pub fn visit_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
+    pub(crate) fn visit_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
         match self {
             Expression::Function(atom) => visit(atom.symbol),
             Expression::Operation(_, operands) => {
@@ -220,17 +220,17 @@ impl Expression {
 }
 
 impl Schema {
-    pub fn outcomes(&self) -> impl Iterator<Item = &(Moment, Atom, Outcome)> {
+    pub(crate) fn outcomes(&self) -> impl Iterator<Item = &(Moment, Atom, Outcome)> {
         self.effects.iter().flat_map(|effect| &effect.outcomes)
     }
 
     /// Whether its other end takes back one of its outcomes.
-    pub fn is_passing(&self, (at, atom, outcome): &(Moment, Atom, Outcome)) -> bool {
+    pub(crate) fn is_passing(&self, (at, atom, outcome): &(Moment, Atom, Outcome)) -> bool {
         self.outcomes().any(|other| other.0 != *at && other.1 == *atom && other.2.is_opposite_of(outcome))
     }
 
     /// Whether it provides, only while it runs, a fact that the other action needs.
-    pub fn encloses(&self, other: &Schema) -> bool {
+    pub(crate) fn encloses(&self, other: &Schema) -> bool {
         self.outcomes().any(|own| match own {
             (Moment::Start, atom, Outcome::Fact(holds)) if self.is_passing(own) => {
                 other.conditions.iter().any(|(_, formula)| formula.has_literal(atom.symbol, *holds))
@@ -240,7 +240,7 @@ impl Schema {
     }
 
     /// Visits what its conditions, its duration and the amounts of its effects read.
-    pub fn visit_read_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
+    pub(crate) fn visit_read_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
         let guards = self.effects.iter().flat_map(|effect| &effect.conditions);
         self.conditions.iter().chain(guards).for_each(|(_, formula)| formula.visit_symbols(visit));
         self.duration.iter().for_each(|duration| duration.visit_symbols(visit));
@@ -252,12 +252,12 @@ impl Schema {
     }
 
     /// Whether an `over all` condition has a disjunction, and so mentions more than it needs.
-    pub fn has_compound_invariant(&self) -> bool {
+    pub(crate) fn has_compound_invariant(&self) -> bool {
         self.conditions.iter().any(|(phase, formula)| *phase == Phase::During && !formula.is_conjunctive())
     }
 
     /// Visits what one of its ends mentions without always needing it: in disjunctions and in the conditions of effects.
-    pub fn visit_mentioned_symbols(&self, at: Moment, visit: &mut dyn FnMut(Symbol)) {
+    pub(crate) fn visit_mentioned_symbols(&self, at: Moment, visit: &mut dyn FnMut(Symbol)) {
         let own = if at == Moment::Start { Phase::Start } else { Phase::End };
         let compound = self.conditions.iter().filter(|(_, formula)| !formula.is_conjunctive());
         let guards = self.effects.iter().flat_map(|effect| &effect.conditions);
@@ -267,7 +267,7 @@ impl Schema {
     }
 
     /// How many leaves its conditions and effects have once their quantifiers are written out.
-    pub fn size(&self) -> usize {
+    pub(crate) fn size(&self) -> usize {
         let leaves = |conditions: &[(Phase, Formula)]| {
             conditions.iter().fold(1_usize, |sum, (_, formula)| sum.saturating_add(formula.size()))
         };

@@ -184,7 +184,7 @@ impl Grounder {
         Ok(())
     }
 
-    pub fn fluent(&mut self, symbol: Symbol, args: Arguments) -> Fluent {
+    pub(crate) fn fluent(&mut self, symbol: Symbol, args: Arguments) -> Fluent {
         let key = (symbol, args);
         if let Some(&known) = self.fluent_ids.get(&key) {
             return known;
@@ -207,16 +207,16 @@ impl Grounder {
     }
 
     /// The effort without that for what is kept, such as operators and graphs.
-    pub fn search_effort(&self) -> u64 {
+    pub(crate) fn search_effort(&self) -> u64 {
         self.effort - self.setup_effort
     }
 
-    pub fn is_number(&self, fluent: Fluent) -> bool {
+    pub(crate) fn is_number(&self, fluent: Fluent) -> bool {
         self.symbols[self.fluents[fluent].symbol].is_number
     }
 
     /// Whether a fact says where a robot is, or is another value that it reaches along a path.
-    pub fn is_place(&self, fluent: Fluent) -> bool {
+    pub(crate) fn is_place(&self, fluent: Fluent) -> bool {
         self.graph_variable(fluent).is_some_and(|variable| self.variables.all[variable].robot.is_some())
     }
 
@@ -228,24 +228,24 @@ impl Grounder {
     }
 
     /// The variable along whose transitions a fact is reached.
-    pub fn graph_variable(&self, fluent: Fluent) -> Option<VariableId> {
+    pub(crate) fn graph_variable(&self, fluent: Fluent) -> Option<VariableId> {
         let first = self.fluents[fluent].variables.first().copied();
         first.filter(|&variable| self.variables.all[variable].shape == Shape::Graph)
     }
 
     /// The first robot among a fluent's arguments.
-    pub fn robot_in(&self, fluent: Fluent) -> Option<RobotId> {
+    pub(crate) fn robot_in(&self, fluent: Fluent) -> Option<RobotId> {
         self.fluents[fluent].args.iter().find_map(|&object| self.robot_of[object])
     }
 
-    pub fn atom(&self, fluent: Fluent) -> GroundAtom {
+    pub(crate) fn atom(&self, fluent: Fluent) -> GroundAtom {
         let FluentInfo { symbol, args, .. } = &self.fluents[fluent];
         let args = args.iter().map(|object| self.names.objects[object.index()].clone());
         GroundAtom::new(self.names.symbols[symbol.index()].clone(), args)
     }
 
     /// What an amount of the objective weighs against ticks of makespan.
-    pub fn cost(&self, amount: f64) -> Ticks {
+    pub(crate) fn cost(&self, amount: f64) -> Ticks {
         self.scale.cost(amount)
     }
 }

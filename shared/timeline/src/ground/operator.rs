@@ -68,11 +68,11 @@ impl Operator {
         self.actor
     }
 
-    pub fn is_equipment(&self) -> bool {
+    pub(crate) fn is_equipment(&self) -> bool {
         self.robots.first() != Some(&self.actor)
     }
 
-    pub fn offset(&self, at: Moment) -> Ticks {
+    pub(crate) fn offset(&self, at: Moment) -> Ticks {
         match at {
             Moment::Start => 0,
             Moment::End => self.duration,
@@ -80,7 +80,7 @@ impl Operator {
     }
 
     /// The first and the last tick, from its start, after whose changes a condition must hold.
-    pub fn span(&self, phase: Phase) -> (Ticks, Ticks) {
+    pub(crate) fn span(&self, phase: Phase) -> (Ticks, Ticks) {
         match phase {
             Phase::Start => (-1, -1),
             Phase::During => (0, self.duration - 1),
@@ -93,19 +93,19 @@ impl Operator {
     }
 
     /// Whether it takes back at its end what it does to a fact at its start.
-    pub fn is_passing(&self, fluent: Fluent) -> bool {
+    pub(crate) fn is_passing(&self, fluent: Fluent) -> bool {
         let ends = [Moment::Start, Moment::End].map(|at| self.write(fluent, at));
         matches!(ends, [Some(Change::Set(first)), Some(Change::Set(second))] if first != second)
     }
 
     /// What it adds to a number in all.
-    pub fn shift(&self, fluent: Fluent) -> f64 {
+    pub(crate) fn shift(&self, fluent: Fluent) -> f64 {
         let own = self.writes.iter().filter(|write| write.fluent == fluent);
         own.map(|write| if let Change::Shift(amount) = write.change { amount } else { 0.0 }).sum()
     }
 
     /// The range that a need asks of others. `None` if the operator's own start sets the value.
-    pub fn required(&self, need: &Need) -> Option<Range> {
+    pub(crate) fn required(&self, need: &Need) -> Option<Range> {
         if need.phase == Phase::Start {
             return Some(need.range);
         }
@@ -147,7 +147,7 @@ impl Operator {
 
 impl Grounder {
     /// The operator of a binding, if static facts allow it. With `firing`, the conditions of that effect are required too.
-    pub fn operator(
+    pub(crate) fn operator(
         &mut self,
         id: SchemaId,
         mut binding: Binding,

@@ -28,17 +28,17 @@ pub(crate) struct Scale {
 
 impl Scale {
     /// The scale of printed plans.
-    pub fn exact(is_temporal: bool) -> Self {
+    pub(crate) fn exact(is_temporal: bool) -> Self {
         Scale { is_temporal, tick: if is_temporal { SEPARATION } else { 1.0 }, ticks_per_cost: 0.0 }
     }
 
     /// Rounded up, so that a plan only gains when it gets its exact times.
-    pub fn ticks(self, time: f64) -> Ticks {
+    pub(crate) fn ticks(self, time: f64) -> Ticks {
         ((time / self.tick - 1e-6).ceil() as Ticks).min(LARGEST)
     }
 
     /// The last tick that is not after this time.
-    pub fn tick_before(self, time: f64) -> Ticks {
+    pub(crate) fn tick_before(self, time: f64) -> Ticks {
         ((time / self.tick + 1e-6).floor() as Ticks).min(LARGEST)
     }
 
@@ -46,7 +46,7 @@ impl Scale {
         (ticks as f64 * self.tick / SEPARATION).round() / SEPARATION.recip()
     }
 
-    pub fn cost(self, amount: f64) -> Ticks {
+    pub(crate) fn cost(self, amount: f64) -> Ticks {
         ((amount * self.ticks_per_cost).round() as Ticks).clamp(0, LARGEST)
     }
 }

@@ -5,8 +5,7 @@ use std::rc::Rc;
 
 use lamma_pddl::ast::{self, ArithmeticOp, AssignOp, Comparison, Condition, NumericExpr, TypedName};
 use lamma_pddl::durative::{Around, DURATION, ELAPSED, Moment};
-use lamma_pddl::internal::Objects;
-use lamma_pddl::{DurativeAction, Name};
+use lamma_pddl::{DurativeAction, Name, Objects};
 
 use super::lifted::{Arguments, Atom, Effect, Expression, Formula, Outcome, Parameter, Phase, Schema, Term};
 use crate::ids::{Id, Object, Set, Symbol};
@@ -28,11 +27,11 @@ impl Names {
         self.objects.get_index_of(name).map(Object::new).ok_or_else(|| Failure::Undeclared(name.clone()))
     }
 
-    pub fn symbol(&self, name: &Name) -> Result<Symbol, Failure> {
+    pub(crate) fn symbol(&self, name: &Name) -> Result<Symbol, Failure> {
         self.symbols.get_index_of(name).map(Symbol::new).ok_or_else(|| Failure::Undeclared(name.clone()))
     }
 
-    pub fn atom(&self, atom: &ast::GroundAtom) -> Result<(Symbol, Arguments), Failure> {
+    pub(crate) fn atom(&self, atom: &ast::GroundAtom) -> Result<(Symbol, Arguments), Failure> {
         let args = atom.args.iter().map(|arg| self.object(arg)).collect::<Result<_, _>>()?;
         Ok((self.symbol(&atom.predicate)?, args))
     }
@@ -70,7 +69,7 @@ impl<'a> Translator<'a> {
         }
     }
 
-    pub fn objects_of(&mut self, variable: &TypedName) -> Rc<[Object]> {
+    pub(crate) fn objects_of(&mut self, variable: &TypedName) -> Rc<[Object]> {
         let fitting = || {
             let names = self.names.objects.iter().enumerate();
             names.filter(|(_, name)| self.typed.fits(name, variable)).map(|(at, _)| Object::new(at)).collect()
@@ -89,7 +88,7 @@ impl<'a> Translator<'a> {
         Ok((formula, self.slots))
     }
 
-    pub fn schema(&mut self, action: &ast::Action) -> Result<Schema, Failure> {
+    pub(crate) fn schema(&mut self, action: &ast::Action) -> Result<Schema, Failure> {
         self.scope.clear();
         self.slots = 0;
         let durative = self.task.timing.durative.iter().find(|durative| durative.name == action.name);

@@ -40,7 +40,7 @@ pub(crate) struct Variable {
 
 impl Variable {
     /// Whether it is the state of an object other than a robot.
-    pub fn is_thing(&self) -> bool {
+    pub(crate) fn is_thing(&self) -> bool {
         self.robot.is_none() && !self.key.is_empty()
     }
 }
@@ -66,7 +66,7 @@ impl Variables {
     }
 
     /// Whether two variables are the same or share values, as where a crate is and what it stands on do while it is carried.
-    pub fn overlap(&self, first: VariableId, second: VariableId) -> bool {
+    pub(crate) fn overlap(&self, first: VariableId, second: VariableId) -> bool {
         let symbols = |variable: VariableId| {
             self.groups[self.all[variable].group].parts.iter().map(|(symbol, _)| *symbol)
         };
@@ -76,7 +76,7 @@ impl Variables {
     }
 
     /// How many values a variable has at most.
-    pub fn size(&self, variable: &Variable) -> usize {
+    pub(crate) fn size(&self, variable: &Variable) -> usize {
         self.groups[variable.group].size
     }
 

@@ -35,7 +35,7 @@ const COMPACT_EVERY: usize = 8;
 
 impl Editor<'_> {
     /// Edits the plan until the effort is spent, and ends with the best one.
-    pub fn improve(&mut self) {
+    pub(crate) fn improve(&mut self) {
         let limit = self.model.effort_limit;
         let is_editable =
             self.is_fixed.values().any(|&is_fixed| !is_fixed) && self.model.ground.robots.len() > 0;
@@ -51,7 +51,7 @@ impl Editor<'_> {
     }
 
     /// Takes out the slack of a first plan, unless edits are going to need it.
-    pub fn tighten(&mut self) {
+    pub(crate) fn tighten(&mut self) {
         if !self.plan.has_shared_holds(&self.model.ground) {
             self.spacing = Spacing::Tight;
             self.compact();

@@ -29,7 +29,7 @@ const BY_BIDS: Style = Style {
 
 impl Editor<'_> {
     /// With `may_give_up`, nothing is inserted where bids fail or are costly, and the result is `false`.
-    pub fn construct(&mut self, may_give_up: bool) -> bool {
+    pub(crate) fn construct(&mut self, may_give_up: bool) -> bool {
         self.patience = may_give_up.then(|| self.model.ground.search_effort() + PATIENCE);
         let has_tried_all = self.try_first_plans(may_give_up);
         self.patience = None;
@@ -84,7 +84,7 @@ impl Editor<'_> {
     }
 
     /// Whether robots wait for each other or for machines, share out a total, or jobs undo what others restore.
-    pub fn has_teamwork(&self) -> bool {
+    pub(crate) fn has_teamwork(&self) -> bool {
         self.plan.jobs().iter().filter(|&(job, _)| !self.is_fixed[job]).any(|(job, work)| {
             let own = &self.jobs[job];
             let Some(work) = work else { return false };

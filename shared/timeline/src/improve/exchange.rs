@@ -20,7 +20,7 @@ impl Editor<'_> {
     /// Starts from these steps, in the order of their starts. Each job that they reach gets the steps that lead to it, and
     /// steps that lead to none are dropped. A job that they reach before its turn, or by another robot than
     /// the named ones, stays open.
-    pub fn import(&mut self, steps: &[PlannedStep], is_fixed: bool) -> Result<(), Failure> {
+    pub(crate) fn import(&mut self, steps: &[PlannedStep], is_fixed: bool) -> Result<(), Failure> {
         let mut placed = Vec::new();
         let outcome = self.place_all(steps, &mut placed);
         self.adopt(&placed, outcome.is_ok(), is_fixed);
@@ -28,7 +28,7 @@ impl Editor<'_> {
     }
 
     /// Goes on from steps that have their times, if they are better than the present plan, and says so.
-    pub fn consider_placed(&mut self, steps: &[Step]) -> bool {
+    pub(crate) fn consider_placed(&mut self, steps: &[Step]) -> bool {
         self.compete(|editor| {
             steps.iter().for_each(|step| editor.plan.timelines.insert(&editor.model.ground, step));
             editor.adopt(steps, true, false);
@@ -66,7 +66,7 @@ impl Editor<'_> {
     }
 
     /// Goes on from these steps, if they are better than the present plan.
-    pub fn consider(&mut self, steps: &[PlannedStep]) {
+    pub(crate) fn consider(&mut self, steps: &[PlannedStep]) {
         self.compete(|editor| editor.import(steps, false).is_ok());
     }
 
@@ -182,7 +182,7 @@ impl Editor<'_> {
     }
 
     /// The plan with exact times, unless a required job is open.
-    pub fn solution(&self) -> Result<Vec<PlannedStep>, Failure> {
+    pub(crate) fn solution(&self) -> Result<Vec<PlannedStep>, Failure> {
         let ground = &self.model.ground;
         if let Some(job) = self.open_jobs().into_iter().find(|&job| self.jobs[job].penalty.is_none()) {
             let mut atoms = Vec::new();

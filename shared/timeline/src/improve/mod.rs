@@ -98,47 +98,47 @@ impl<'a> Editor<'a> {
         })
     }
 
-    pub fn effort(&self) -> u64 {
+    pub(crate) fn effort(&self) -> u64 {
         self.model.ground.effort
     }
 
-    pub fn job_count(&self) -> usize {
+    pub(crate) fn job_count(&self) -> usize {
         self.jobs.len()
     }
 
     /// What it costs to leave all optional jobs open.
-    pub fn penalties(&self) -> Ticks {
+    pub(crate) fn penalties(&self) -> Ticks {
         self.jobs.values().filter_map(|job| job.penalty).sum()
     }
 
     /// The share of the robots' time that they spend on steps.
-    pub fn utilisation(&self) -> f64 {
+    pub(crate) fn utilisation(&self) -> f64 {
         let busy: Ticks =
             self.plan.timelines.robots.values().flatten().map(|step| step.end + 1 - step.start).sum();
         busy as f64 / (self.plan.makespan() as f64 * self.model.ground.robots.len() as f64).max(1.0)
     }
 
     /// Whether each job is only where some robot ends, so that there is no work to share out.
-    pub fn only_moves_robots(&self) -> bool {
+    pub(crate) fn only_moves_robots(&self) -> bool {
         self.jobs.values().all(|job| job.parks.is_some())
     }
 
-    pub fn step_count(&self) -> usize {
+    pub(crate) fn step_count(&self) -> usize {
         self.plan.jobs().values().flatten().map(|work| work.steps.len()).sum()
     }
 
     /// Limits the next stage to this much further effort.
-    pub fn allow(&mut self, effort: u64) {
+    pub(crate) fn allow(&mut self, effort: u64) {
         self.model.effort_limit = self.effort().saturating_add(effort).min(self.most_effort);
     }
 
     /// Limits the next stage to this share of the time that is left.
-    pub fn allow_time(&mut self, share: f64) {
+    pub(crate) fn allow_time(&mut self, share: f64) {
         self.spared =
             self.time_limit.left().min(Duration::from_secs(u64::from(u32::MAX))).mul_f64(1.0 - share);
     }
 
-    pub fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         self.effort() >= self.model.effort_limit
             || self.patience.is_some_and(|patience| self.model.ground.search_effort() >= patience)
             || self.time_limit.ends_stage(self.spared)
@@ -146,16 +146,16 @@ impl<'a> Editor<'a> {
     }
 
     /// Runs a search that has timelines of its own. It gets the model, and a test of whether its time is over.
-    pub fn with_model<T>(&mut self, search: impl FnOnce(&mut Model, &dyn Fn() -> bool) -> T) -> T {
+    pub(crate) fn with_model<T>(&mut self, search: impl FnOnce(&mut Model, &dyn Fn() -> bool) -> T) -> T {
         let is_late = || self.time_limit.ends_stage(self.spared) || self.cancel.load(Ordering::Relaxed);
         search(&mut self.model, &is_late)
     }
 
-    pub fn score(&self) -> Score {
+    pub(crate) fn score(&self) -> Score {
         self.scorer.score(&self.plan, &self.jobs, &self.model.ground.served)
     }
 
-    pub fn incumbent(&self) -> Incumbent {
+    pub(crate) fn incumbent(&self) -> Incumbent {
         Incumbent { score: self.score(), jobs: self.plan.jobs().clone() }
     }
 

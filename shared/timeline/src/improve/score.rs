@@ -33,7 +33,7 @@ pub(crate) struct Score {
 
 impl Score {
     /// Whether it is better by what the user has asked for.
-    pub fn beats(self, other: Score) -> bool {
+    pub(crate) fn beats(self, other: Score) -> bool {
         (self.missing, self.objective) < (other.missing, other.objective)
     }
 }

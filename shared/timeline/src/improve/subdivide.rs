@@ -21,7 +21,7 @@ struct Product {
 
 impl Editor<'_> {
     /// Makes a job of each such product. Says whether there is any.
-    pub fn subdivide(&mut self) -> bool {
+    pub(crate) fn subdivide(&mut self) -> bool {
         let whole = Vec::from_iter(self.jobs.ids().filter(|&job| !self.is_fixed[job]));
         let mut wanted = Set::default();
         for job in self.jobs.values() {
@@ -37,7 +37,7 @@ impl Editor<'_> {
     }
 
     /// Inserts all jobs anew, if that gives a better plan.
-    pub fn construct_anew(&mut self) {
+    pub(crate) fn construct_anew(&mut self) {
         let undivided = self.incumbent();
         let all = Vec::from_iter(self.jobs.ids().filter(|&job| !self.is_fixed[job]));
         self.remove(&all);

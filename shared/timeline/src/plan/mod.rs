@@ -40,7 +40,7 @@ impl Work {
         self.steps.iter().map(|step| step.start).min().unwrap_or(0)
     }
 
-    pub fn end(&self) -> Ticks {
+    pub(crate) fn end(&self) -> Ticks {
         self.steps.iter().map(Step::end).max().unwrap_or(0)
     }
 }
@@ -53,11 +53,11 @@ impl Plan {
     }
 
     /// Adds a job that is done without steps.
-    pub fn add_job(&mut self) {
+    pub(crate) fn add_job(&mut self) {
         self.jobs.push(Some(Work::default()));
     }
 
-    pub fn jobs(&self) -> &Assignment {
+    pub(crate) fn jobs(&self) -> &Assignment {
         &self.jobs
     }
 
@@ -69,7 +69,7 @@ impl Plan {
         self.timelines.makespan()
     }
 
-    pub fn cost(&self) -> Ticks {
+    pub(crate) fn cost(&self) -> Ticks {
         self.cost
     }
 
@@ -82,7 +82,7 @@ impl Plan {
     }
 
     /// Gives a job that is done one more step.
-    pub fn adopt(&mut self, ground: &Grounder, job: JobId, step: Step) {
+    pub(crate) fn adopt(&mut self, ground: &Grounder, job: JobId, step: Step) {
         self.journal.entry(job).or_insert_with(|| self.jobs[job].clone());
         let step = Step { job, ..step };
         self.timelines.insert(ground, &step);
@@ -91,7 +91,7 @@ impl Plan {
     }
 
     /// Replaces all jobs' work.
-    pub fn set_all(&mut self, ground: &Grounder, jobs: &Assignment) {
+    pub(crate) fn set_all(&mut self, ground: &Grounder, jobs: &Assignment) {
         let known = jobs.ids().count();
         for (position, job) in self.jobs.ids().enumerate() {
             // A part that has been split off since is done by its whole job there.
@@ -103,12 +103,12 @@ impl Plan {
     }
 
     /// Keeps the edits so far.
-    pub fn commit(&mut self) {
+    pub(crate) fn commit(&mut self) {
         self.journal.clear();
     }
 
     /// Undoes the edits since the last commit.
-    pub fn roll_back(&mut self, ground: &Grounder) {
+    pub(crate) fn roll_back(&mut self, ground: &Grounder) {
         let journal = std::mem::take(&mut self.journal);
         for &job in journal.keys() {
             self.lift(ground, job);

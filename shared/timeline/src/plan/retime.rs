@@ -161,13 +161,13 @@ impl<'a> Network<'a> {
     }
 
     /// The earliest start of each step, if there is any.
-    pub fn earliest_starts(&self) -> Option<Vec<Ticks>> {
+    pub(crate) fn earliest_starts(&self) -> Option<Vec<Ticks>> {
         self.starts_from(self.releases.clone())
     }
 
     /// The same, but no happening coincides with one that writes a predicate which it merely mentions. PDDL counts that as
     /// interference, even where the fact makes no difference to it.
-    pub fn separated_starts(&mut self) -> Option<Vec<Ticks>> {
+    pub(crate) fn separated_starts(&mut self) -> Option<Vec<Ticks>> {
         // An invariant may hold from the very moment at which another step's start supplies it. But if it also mentions
         // what its own step writes, dispatch cannot tell which of the two has to begin first.
         for precedence in self.precedences.iter_mut().filter(|precedence| precedence.delay == 0) {
@@ -227,7 +227,7 @@ impl<'a> Network<'a> {
     }
 
     /// The earliest starts that are not before these.
-    pub fn starts_from(&self, mut starts: Vec<Ticks>) -> Option<Vec<Ticks>> {
+    pub(crate) fn starts_from(&self, mut starts: Vec<Ticks>) -> Option<Vec<Ticks>> {
         for _ in 0..MOST_PASSES {
             let mut has_changed = false;
             for &Precedence { earlier, later, delay } in &self.precedences {
@@ -253,7 +253,7 @@ impl<'a> Network<'a> {
 
 impl Plan {
     /// Starts each step as early as the order on the timelines allows.
-    pub fn compact(&mut self, ground: &mut Grounder, spacing: Spacing) {
+    pub(crate) fn compact(&mut self, ground: &mut Grounder, spacing: Spacing) {
         let (moved, effort) = Network::new(self, ground, ground.scale, spacing).moves();
         ground.effort += effort;
         self.move_steps(ground, &moved);
@@ -261,7 +261,7 @@ impl Plan {
 
     /// Whether spacing makes a difference: some step changes a shared fact that a robot's step has relied on throughout.
     /// Nobody follows a step of the equipment as passengers follow each other, so the time after it would only be lost.
-    pub fn has_shared_holds(&self, ground: &Grounder) -> bool {
+    pub(crate) fn has_shared_holds(&self, ground: &Grounder) -> bool {
         self.steps().filter(|step| !step.operator.is_equipment()).any(|step| {
             let mut holds = step
                 .operator
@@ -276,7 +276,7 @@ impl Plan {
     }
 
     /// Opens a gap after each run of work steps, so that more work can be done there. All that follows moves later.
-    pub fn stretch(&mut self, ground: &mut Grounder, gap: Ticks) {
+    pub(crate) fn stretch(&mut self, ground: &mut Grounder, gap: Ticks) {
         let mut network = Network::new(self, ground, ground.scale, Spacing::Loose);
         for pair in self.timelines.robots.values().flat_map(|steps| steps.windows(2)) {
             let [earlier, later] = [0, 1].map(|at| network.index[&pair[at].step]);

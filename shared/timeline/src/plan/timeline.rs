@@ -62,7 +62,7 @@ impl Timeline {
     }
 
     /// The number of writes up to this time.
-    pub fn count_until(&self, time: Ticks) -> usize {
+    pub(crate) fn count_until(&self, time: Ticks) -> usize {
         self.writes.partition_point(|write| write.time <= time)
     }
 
@@ -71,7 +71,7 @@ impl Timeline {
     }
 
     /// After the changes of this tick.
-    pub fn value_at(&self, time: Ticks) -> f64 {
+    pub(crate) fn value_at(&self, time: Ticks) -> f64 {
         self.value_after(self.count_until(time))
     }
 
@@ -98,7 +98,7 @@ impl Timeline {
     }
 
     /// The time of the first write after this one.
-    pub fn next_change(&self, time: Ticks) -> Option<Ticks> {
+    pub(crate) fn next_change(&self, time: Ticks) -> Option<Ticks> {
         self.writes.get(self.count_until(time)).map(|write| write.time)
     }
 
@@ -109,7 +109,7 @@ impl Timeline {
     }
 
     /// The steps that give it its value at this time, each with the time of its effect.
-    pub fn suppliers(&self, range: Range, time: Ticks) -> Vec<(Ticks, StepId)> {
+    pub(crate) fn suppliers(&self, range: Range, time: Ticks) -> Vec<(Ticks, StepId)> {
         let mut suppliers = Vec::new();
         for write in self.writes[..self.count_until(time)].iter().rev() {
             let helps = match write.change {
@@ -133,7 +133,7 @@ impl Timeline {
     }
 
     /// From when on the value stays in the range. `None` if it ends outside.
-    pub fn holds_since(&self, range: Range) -> Option<Ticks> {
+    pub(crate) fn holds_since(&self, range: Range) -> Option<Ticks> {
         let count = self.writes.iter().rposition(|write| !range.contains(write.value)).map(|last| last + 1);
         match count.or((!range.contains(self.initial)).then_some(0)) {
             Some(count) => self.writes.get(count).map(|write| write.time),
@@ -142,7 +142,7 @@ impl Timeline {
     }
 
     /// When the last step has used it.
-    pub fn last_use(&self) -> Ticks {
+    pub(crate) fn last_use(&self) -> Ticks {
         let read = self.reads.iter().rfind(|read| read.until < NEVER).map_or(0, |read| read.until + 1);
         read.max(self.last_change())
     }
@@ -153,13 +153,13 @@ impl Timeline {
     }
 
     /// The last read before this time, if it is that of a step which relied on the value throughout.
-    pub fn last_hold(&self, time: Ticks) -> Option<&Read> {
+    pub(crate) fn last_hold(&self, time: Ticks) -> Option<&Read> {
         let earlier = &self.reads[..self.reads.partition_point(|read| read.until < time)];
         earlier.last().filter(|read| !read.is_instant)
     }
 
     /// Whether something writes at this tick.
-    pub fn is_written_at(&self, time: Ticks) -> bool {
+    pub(crate) fn is_written_at(&self, time: Ticks) -> bool {
         self.count_until(time).checked_sub(1).is_some_and(|last| self.writes[last].time == time)
     }
 
@@ -172,7 +172,7 @@ impl Timeline {
     }
 
     /// The first read that is broken at or after `from`, and before the first write after `until` that sets the value.
-    pub fn first_violation(&self, from: Ticks, until: Ticks) -> Option<Violation> {
+    pub(crate) fn first_violation(&self, from: Ticks, until: Ticks) -> Option<Violation> {
         let reads = &self.reads[self.reads.partition_point(|read| read.until < from)..];
         if reads.is_empty() {
             return None;
@@ -194,11 +194,11 @@ impl Timeline {
         first
     }
 
-    pub fn add_read(&mut self, read: Read) {
+    pub(crate) fn add_read(&mut self, read: Read) {
         self.reads.insert(self.reads.partition_point(|other| other.until <= read.until), read);
     }
 
-    pub fn remove_read(&mut self, until: Ticks, owner: Owner) {
+    pub(crate) fn remove_read(&mut self, until: Ticks, owner: Owner) {
         let earlier = &self.reads[..self.reads.partition_point(|read| read.until <= until)];
         if let Some(index) = earlier.iter().rposition(|read| read.owner == owner) {
             self.reads.remove(index);
@@ -206,7 +206,7 @@ impl Timeline {
     }
 
     /// Among the shifts of one tick, those of older steps come first, so that removing and adding a step changes nothing.
-    pub fn add_write(&mut self, time: Ticks, owner: Owner, change: Change) {
+    pub(crate) fn add_write(&mut self, time: Ticks, owner: Owner, change: Change) {
         let rank = |owner: Owner| if let Owner::Step(id, _) = owner { Some(id) } else { None };
         let index =
             self.writes.partition_point(|write| (write.time, rank(write.owner)) <= (time, rank(owner)));
@@ -214,7 +214,7 @@ impl Timeline {
         self.update_from(index);
     }
 
-    pub fn remove_write(&mut self, time: Ticks, owner: Owner) {
+    pub(crate) fn remove_write(&mut self, time: Ticks, owner: Owner) {
         let earlier = &self.writes[..self.count_until(time)];
         if let Some(index) = earlier.iter().rposition(|write| write.owner == owner) {
             self.writes.remove(index);

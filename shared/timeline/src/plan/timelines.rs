@@ -27,11 +27,11 @@ pub(crate) struct Step {
 }
 
 impl Step {
-    pub fn end(&self) -> Ticks {
+    pub(crate) fn end(&self) -> Ticks {
         self.start + self.operator.duration
     }
 
-    pub fn owner(&self) -> Owner {
+    pub(crate) fn owner(&self) -> Owner {
         Owner::Step(self.id, self.job)
     }
 }
@@ -101,7 +101,7 @@ impl Timelines {
         &mut self.fluents[fluent]
     }
 
-    pub fn final_value(&self, fluent: Fluent) -> f64 {
+    pub(crate) fn final_value(&self, fluent: Fluent) -> f64 {
         self.of(fluent).value_at(NEVER)
     }
 
@@ -111,12 +111,12 @@ impl Timelines {
     }
 
     /// The last value that a variable has taken by this time.
-    pub fn value_of(&self, variable: VariableId, time: Ticks) -> Option<(Ticks, Fluent)> {
+    pub(crate) fn value_of(&self, variable: VariableId, time: Ticks) -> Option<(Ticks, Fluent)> {
         self.history(variable).iter().rfind(|(since, _)| *since <= time).copied()
     }
 
     /// When a robot has done all its steps, and is free for another.
-    pub fn free_from(&self, robot: RobotId) -> Ticks {
+    pub(crate) fn free_from(&self, robot: RobotId) -> Ticks {
         self.robots[robot].last().map_or(self.ready[robot], |busy| busy.end + 1)
     }
 
@@ -145,7 +145,7 @@ impl Timelines {
     }
 
     /// The id of the next step. Those of all steps so far are smaller.
-    pub fn next_id(&self) -> StepId {
+    pub(crate) fn next_id(&self) -> StepId {
         StepId::new(self.steps)
     }
 
@@ -230,7 +230,7 @@ impl Timelines {
         self.of_mut(fluent).add_read(read);
     }
 
-    pub fn unprotect(&mut self, job: JobId, fluent: Fluent) {
+    pub(crate) fn unprotect(&mut self, job: JobId, fluent: Fluent) {
         self.of_mut(fluent).remove_read(NEVER, Owner::Goal(job));
     }
 }

@@ -70,12 +70,12 @@ impl Search<'_> {
     }
 
     /// When the lead could have done this step.
-    pub fn estimate_step(&mut self, operator: &Operator) -> Ticks {
+    pub(crate) fn estimate_step(&mut self, operator: &Operator) -> Ticks {
         self.estimate(operator, 0, 0)
     }
 
     /// The step at the first time from `from` on at which it fits as it is, and breaks nothing.
-    pub fn step_at(mut self, operator: &Rc<Operator>, from: Ticks) -> Option<Step> {
+    pub(crate) fn step_at(mut self, operator: &Rc<Operator>, from: Ticks) -> Option<Step> {
         self.liberties.borrows_nothing = true;
         self.place(operator, from).ok()?;
         self.take_back(0).pop().map(|placed| placed.step)

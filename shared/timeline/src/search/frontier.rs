@@ -60,7 +60,7 @@ pub(super) struct Frontier<'g> {
 }
 
 impl Frontier<'_> {
-    pub fn is_dominated(&self, node: usize, value: Ticks, due: Ticks) -> bool {
+    pub(crate) fn is_dominated(&self, node: usize, value: Ticks, due: Ticks) -> bool {
         let mut labels = self.by_node.get(&node).into_iter().flatten().map(|&label| &self.labels[label]);
         labels.any(|label| label.value <= value && label.due >= due)
     }
@@ -70,7 +70,7 @@ impl Frontier<'_> {
     }
 
     /// Notes that an edge takes so long from now, if that is a long wait on a shortest path.
-    pub fn note_wait(&mut self, edge: usize, time: Ticks, effort: &mut u64) {
+    pub(crate) fn note_wait(&mut self, edge: usize, time: Ticks, effort: &mut u64) {
         let own = &self.graph.edges[edge];
         let delay = time - own.weight;
         let is_shortest = self.distances[own.from] == own.weight + self.distances[own.to];

@@ -51,12 +51,12 @@ impl Graph {
         self.edges.push(Edge { from, to, operator: transition.operator.clone(), weight });
     }
 
-    pub fn outgoing(&self, node: usize) -> &[usize] {
+    pub(crate) fn outgoing(&self, node: usize) -> &[usize] {
         &self.nodes[node].outgoing
     }
 
     /// Whether a value leads nearly everywhere in one step, as being aboard a vehicle does.
-    pub fn is_hub(&self, node: usize) -> bool {
+    pub(crate) fn is_hub(&self, node: usize) -> bool {
         let edges = self.nodes[node].outgoing.len();
         edges > 8 && 2 * edges > self.nodes.len()
     }
@@ -70,7 +70,7 @@ impl Graph {
     }
 
     /// `NEVER` if there is no path.
-    pub fn distance(&self, from: Fluent, to: Fluent, effort: &mut u64) -> Ticks {
+    pub(crate) fn distance(&self, from: Fluent, to: Fluent, effort: &mut u64) -> Ticks {
         match (self.values.get_index_of(&from), self.values.get_index_of(&to)) {
             _ if from == to => 0,
             (Some(from), Some(to)) => self.from(from, effort).distances[to],
@@ -79,7 +79,7 @@ impl Graph {
     }
 
     /// The edges of a shortest path, the last one first. Empty if there is none.
-    pub fn path_backwards(
+    pub(crate) fn path_backwards(
         &self,
         from: Fluent,
         to: Fluent,
@@ -91,7 +91,7 @@ impl Graph {
     }
 
     /// The edges of a shortest path, from a tree that many sources share. Empty if there is none.
-    pub fn path_forwards(
+    pub(crate) fn path_forwards(
         &self,
         from: Fluent,
         to: Fluent,
@@ -103,7 +103,7 @@ impl Graph {
     }
 
     /// The distances to a target where some edges take so much longer.
-    pub fn delayed(&self, target: usize, delays: &[(usize, Ticks)], effort: &mut u64) -> Vec<Ticks> {
+    pub(crate) fn delayed(&self, target: usize, delays: &[(usize, Ticks)], effort: &mut u64) -> Vec<Ticks> {
         self.tree(target, false, delays, effort).distances
     }
 

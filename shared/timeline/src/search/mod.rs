@@ -63,7 +63,7 @@ pub(crate) struct Terms<'a> {
 
 impl<'a> Terms<'a> {
     /// Without limits or liberties.
-    pub fn plain(demands: &'a Job, lead: RobotId, claims: &'a Map<VariableId, JobId>) -> Self {
+    pub(crate) fn plain(demands: &'a Job, lead: RobotId, claims: &'a Map<VariableId, JobId>) -> Self {
         Terms {
             job: JobId::default(),
             demands,

@@ -64,7 +64,7 @@ impl Model {
     }
 
     /// Forgets the operators and graphs once they take a few hundred megabytes. Those still needed are made again.
-    pub fn limit_memory(&mut self) {
+    pub(crate) fn limit_memory(&mut self) {
         if self.ground.setup_effort - self.forgotten > MOST_KEPT {
             self.forgotten = self.ground.setup_effort;
             self.transitions.clear();
@@ -74,7 +74,7 @@ impl Model {
     }
 
     /// `None` if the variable has too many transitions.
-    pub fn graph(&mut self, variable: VariableId, actors: Actors) -> Option<Rc<Graph>> {
+    pub(crate) fn graph(&mut self, variable: VariableId, actors: Actors) -> Option<Rc<Graph>> {
         let key = (variable, actors);
         if let Some(known) = self.graphs.get(&key) {
             return Some(known.clone());
@@ -177,7 +177,7 @@ impl Model {
     }
 
     /// How long a robot usually takes to get somewhere; 0 while nobody has asked.
-    pub fn usual_travel(&self, robot: RobotId) -> Ticks {
+    pub(crate) fn usual_travel(&self, robot: RobotId) -> Ticks {
         let own = self
             .mean_distances
             .iter()
@@ -186,7 +186,7 @@ impl Model {
     }
 
     /// The mean duration of a robot's moves, for each robot whose ways have been looked at.
-    pub fn paces(&self) -> impl Iterator<Item = Ticks> {
+    pub(crate) fn paces(&self) -> impl Iterator<Item = Ticks> {
         let mut largest: Map<RobotId, &Graph> = Map::default();
         for ((variable, _), graph) in self.graphs.iter().filter(|(_, graph)| !graph.edges.is_empty()) {
             let Some(robot) = self.ground.variables.all[*variable].robot else { continue };
@@ -201,7 +201,7 @@ impl Model {
     }
 
     /// About the least time that a step takes which raises a fluent, or else lowers it. `NEVER` if there is none.
-    pub fn shortest_change(&mut self, fluent: Fluent, is_up: bool) -> Ticks {
+    pub(crate) fn shortest_change(&mut self, fluent: Fluent, is_up: bool) -> Ticks {
         if !self.ground.can_change(fluent, is_up) {
             return NEVER;
         }

@@ -51,12 +51,12 @@ impl Observations {
     }
 
     /// Whether no action observes anything.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.atoms.is_empty()
     }
 
     /// A beginning for the names of the new predicates that no name in these domains has.
-    pub fn fresh_prefix<'a>(domains: impl IntoIterator<Item = &'a Source>) -> String {
+    pub(crate) fn fresh_prefix<'a>(domains: impl IntoIterator<Item = &'a Source>) -> String {
         let texts = Vec::from_iter(domains.into_iter().map(|source| source.text.to_ascii_lowercase()));
         let mut prefix = String::from("seen-");
         let mut number = 1;
@@ -68,7 +68,11 @@ impl Observations {
     }
 
     /// Adds the effects and their predicates to the parsed domain. Returns the new predicate of each observed one.
-    pub fn add_to(&self, domain: &mut Domain, prefix: &str) -> Result<BTreeMap<Name, Name>, WorldError> {
+    pub(crate) fn add_to(
+        &self,
+        domain: &mut Domain,
+        prefix: &str,
+    ) -> Result<BTreeMap<Name, Name>, WorldError> {
         let mut added: BTreeMap<Name, Signature> = BTreeMap::new();
         for (place, atom) in &self.atoms {
             let signature = self.signature(&atom.predicate, domain)?;

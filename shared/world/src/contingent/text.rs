@@ -16,7 +16,7 @@ pub(super) struct Item<'a> {
 
 impl<'a> Item<'a> {
     /// The sections of the file's `define`.
-    pub fn sections(file: &'a str) -> Vec<Self> {
+    pub(crate) fn sections(file: &'a str) -> Vec<Self> {
         split(file, 0..file.len()).iter().flat_map(Item::items).collect()
     }
 
@@ -24,15 +24,15 @@ impl<'a> Item<'a> {
         &self.file[self.range()]
     }
 
-    pub fn range(&self) -> Range<usize> {
+    pub(crate) fn range(&self) -> Range<usize> {
         self.start..self.end
     }
 
-    pub fn span(&self) -> Span {
+    pub(crate) fn span(&self) -> Span {
         Span::new(self.start, self.end)
     }
 
-    pub fn is_list(&self) -> bool {
+    pub(crate) fn is_list(&self) -> bool {
         self.text().starts_with('(')
     }
 
@@ -41,7 +41,7 @@ impl<'a> Item<'a> {
     }
 
     /// Whether it is a list that begins with this word.
-    pub fn has_head(&self, word: &str) -> bool {
+    pub(crate) fn has_head(&self, word: &str) -> bool {
         self.items().first().is_some_and(|head| head.is(word))
     }
 

@@ -1,8 +1,7 @@
 //! The parts of a world against which its hidden state is read.
 
-use lamma_pddl::Timing;
-use lamma_pddl::internal::TaskConstraints;
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_pddl::{TaskConstraints, Timing};
 
 use crate::actors::Skill;
 use crate::settings::Settings;

@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Effect, GroundAtom, Init, Term};
 use lamma_pddl::durative::Around;
-use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Objects, Prior, State};
+use lamma_pddl::{Assumption, Hidden, HiddenPredicate, Name, Objects, Prior, State};
 
 use super::context::Context;
 use crate::actors::Skill;

@@ -4,9 +4,8 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, Init};
-use lamma_pddl::internal::{Assumption, Prior};
 use lamma_pddl::multi_agent::TeamTask;
-use lamma_pddl::{Name, Source};
+use lamma_pddl::{Assumption, Name, Prior, Source};
 
 use crate::contingent::{Statement, unsupported};
 use crate::error::WorldError;

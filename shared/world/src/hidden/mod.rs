@@ -12,8 +12,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use lamma_pddl::ast::{Condition, Domain, Signature};
-use lamma_pddl::internal::{Hidden, HiddenPredicate, any};
-use lamma_pddl::{Name, Source};
+use lamma_pddl::{Hidden, HiddenPredicate, Name, Source, any};
 
 pub(crate) use context::Context;
 use listed::Listed;

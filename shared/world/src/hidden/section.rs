@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use lamma_pddl::ast::{Comparison, Condition, FunctionTerm, NumericExpr, Signature, Term, TypedName};
-use lamma_pddl::internal::{Assumption, HiddenPredicate, Prior, any};
 use lamma_pddl::suggest::did_you_mean;
-use lamma_pddl::{Name, Source, parse_condition};
+use lamma_pddl::{Assumption, HiddenPredicate, Name, Prior, Source, any, parse_condition};
 
 use super::context::Context;
 use super::listed::Listed;

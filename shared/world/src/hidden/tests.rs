@@ -1,5 +1,5 @@
 use lamma_pddl::ast::{GroundAtom, Init};
-use lamma_pddl::internal::{Assumption, Prior};
+use lamma_pddl::{Assumption, Prior};
 
 use super::*;
 use crate::contingent::has_hidden_state;

@@ -1,8 +1,7 @@
 //! The variables of a section's condition that are no parameters of its predicate.
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, Term, TypedName};
-use lamma_pddl::internal::{reads, terms};
+use lamma_pddl::{Name, reads, terms};
 
 use crate::hierarchy::Hierarchy;
 

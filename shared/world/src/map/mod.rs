@@ -8,7 +8,7 @@ mod nav2;
 use std::path::Path;
 use std::sync::Arc;
 
-use lamma_pddl::internal::decode;
+use lamma_pddl::decode;
 
 pub use delivery::{Deliveries, LEAST_TRAVEL_TIME};
 pub use graph::{Disconnected, MAX_LANES, Map, Place, largest_component, reachable};

@@ -35,10 +35,9 @@ mod world;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_coordinator::Member;
-use lamma_coordinator::result::{FaultResult, OutcomeKind, RunResult};
-use lamma_protocol::internal::{Ack, Directive, Order, Request, Step, Verdict};
-use lamma_protocol::message::Grant;
+use lamma_planning::mission::result::{FaultResult, OutcomeKind, RunResult};
+use lamma_planning::team::Member;
+use lamma_protocol::message::{Ack, Directive, Grant, Order, Request, Step, Verdict};
 use lamma_protocol::{AgentId, Epoch, Frame, Node, StepIndex};
 use lamma_simulator::Arbiter;
 use serde_json::{Value, from_value};
@@ -107,12 +106,12 @@ impl<'a> Checker<'a> {
     }
 
     /// The first violation, if there was one.
-    pub fn violation(&self) -> Option<&str> {
+    pub(crate) fn violation(&self) -> Option<&str> {
         self.violation.as_deref()
     }
 
     /// Notes a violation.
-    pub fn violated(&mut self, name: &str, what: impl std::fmt::Display) {
+    pub(crate) fn violated(&mut self, name: &str, what: impl std::fmt::Display) {
         self.violation.get_or_insert_with(|| format!("{name}: {what}"));
     }
 
@@ -123,12 +122,12 @@ impl<'a> Checker<'a> {
     }
 
     /// A robot asks for a step.
-    pub fn asked(&mut self, agent: AgentId, request: &Request) {
+    pub(crate) fn asked(&mut self, agent: AgentId, request: &Request) {
         self.asked.insert((agent, request.epoch, request.step));
     }
 
     /// The coordinator tells a robot what to do.
-    pub fn directed(&mut self, agent: AgentId, directive: &Directive) {
+    pub(crate) fn directed(&mut self, agent: AgentId, directive: &Directive) {
         let epoch = directive.epoch;
         match &directive.order {
             Order::Plan(_) | Order::Execute(_) if epoch > self.shown => {
@@ -147,7 +146,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The simulator has journalled the result of this input.
-    pub fn kept(&mut self, given: &Given, arbiter: &Arbiter) {
+    pub(crate) fn kept(&mut self, given: &Given, arbiter: &Arbiter) {
         self.kept_all(std::slice::from_ref(given), arbiter);
     }
 
@@ -205,7 +204,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The simulator has handled an input and journalled nothing, so its world must be unchanged.
-    pub fn still(&mut self, arbiter: &Arbiter) {
+    pub(crate) fn still(&mut self, arbiter: &Arbiter) {
         if let Err((name, what)) = self.world.is_that_of(arbiter, "KEPT-FIRST") {
             self.violated(name, what);
         }
@@ -219,7 +218,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The simulator answers.
-    pub fn answered(&mut self, agent: AgentId, ack: &Ack) {
+    pub(crate) fn answered(&mut self, agent: AgentId, ack: &Ack) {
         let key = (agent, ack.epoch, ack.step);
         let applied = match &ack.verdict {
             Verdict::Applied { .. } => true,
@@ -235,7 +234,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The simulator shows the world.
-    pub fn shown(&mut self, frame: &Frame<'_>) {
+    pub(crate) fn shown(&mut self, frame: &Frame<'_>) {
         let kept = frame.epoch() <= self.world.epoch
             && (frame.epoch() < self.world.epoch || self.world.has_done_at_least(frame));
         self.must(kept, "KEPT-FIRST", || format!("version {} is shown before it is kept", frame.version()));
@@ -252,12 +251,12 @@ impl<'a> Checker<'a> {
     }
 
     /// The language model is asked.
-    pub fn model_asked(&mut self) {
+    pub(crate) fn model_asked(&mut self) {
         self.must(!self.understood, "ASKED-ONCE", || "the language model is asked again".into());
     }
 
     /// The coordinator has kept something; `answered` if it had the language model's answer by then.
-    pub fn coordinator_kept(&mut self, answered: bool) {
+    pub(crate) fn coordinator_kept(&mut self, answered: bool) {
         self.understood |= answered;
     }
 
@@ -278,7 +277,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The run has ended.
-    pub fn ended(&mut self, result: &RunResult, faults: &FaultPlan) {
+    pub(crate) fn ended(&mut self, result: &RunResult, faults: &FaultPlan) {
         let lost = self.lost(result);
         let hit = |agent| faults.hit(Node::Robot(agent));
         if let Some((agent, _)) = lost.iter().find(|(agent, silent)| *silent && !hit(*agent)) {
@@ -317,7 +316,7 @@ impl<'a> Checker<'a> {
     }
 
     /// Whether the sub-tasks have been done in the order that was asked for, so far.
-    pub fn order(&mut self) {
+    pub(crate) fn order(&mut self) {
         let kept = self.scenario.in_order(self.world.state());
         self.must(kept, "TRUTHFUL", || "a sub-task was done before what it was asked to follow".into());
     }

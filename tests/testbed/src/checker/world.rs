@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::combine::ground_act;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::WorldState;
+use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::{Act, AgentId, Epoch, Frame, StepIndex};
 use lamma_simulator::Arbiter;
 
@@ -33,11 +33,11 @@ impl<'a> World<'a> {
         &self.state
     }
 
-    pub fn progress(&self, agent: AgentId) -> StepIndex {
+    pub(crate) fn progress(&self, agent: AgentId) -> StepIndex {
         self.progress.get(agent.index()).copied().unwrap_or_default()
     }
 
-    pub fn has_done_at_least(&self, frame: &Frame<'_>) -> bool {
+    pub(crate) fn has_done_at_least(&self, frame: &Frame<'_>) -> bool {
         (0..).map(AgentId).zip(&self.progress).all(|(agent, done)| frame.progress(agent) <= *done)
     }
 
@@ -56,7 +56,7 @@ impl<'a> World<'a> {
     }
 
     /// A robot's next step is applied.
-    pub fn act(&mut self, agent: AgentId, act: &Act) -> Result<(), Wrong> {
+    pub(crate) fn act(&mut self, agent: AgentId, act: &Act) -> Result<(), Wrong> {
         let member = &self.scenario.team.members[agent.index()];
         let act = ground_act(act);
         if !member.can(&act.action) || act.args.first() != Some(&member.name) || self.lost.contains(&agent) {
@@ -68,7 +68,7 @@ impl<'a> World<'a> {
     }
 
     /// Whether the simulator is where this account is; `name` is what is violated if not.
-    pub fn is_that_of(&self, arbiter: &Arbiter, name: &'static str) -> Result<(), Wrong> {
+    pub(crate) fn is_that_of(&self, arbiter: &Arbiter, name: &'static str) -> Result<(), Wrong> {
         let counts = (arbiter.epoch(), arbiter.progress());
         if counts != (self.epoch, &self.progress) {
             return Err((name, format!("{counts:?} and not {:?}", (self.epoch, &self.progress))));

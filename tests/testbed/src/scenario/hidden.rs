@@ -1,14 +1,12 @@
 //! Scenarios in which the team does not know where things are.
 
 use lamma_pddl::ast::{Condition, GroundAtom, Init, TypedName};
-use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Prior};
-use lamma_pddl::parse_condition;
+use lamma_pddl::{Assumption, Hidden, HiddenPredicate, Prior, parse_condition};
 
 use super::Scenario;
 
 impl Scenario {
     /// In each, one item is where the team expects it, so that its discovery leaves the plan as it is, and one is not.
-    #[doc(hidden)]
     pub fn with_hidden_state() -> Vec<Scenario> {
         let robots: [(&str, &[&str]); 3] = [
             ("opener", &["Go", "Open", "Darken"]),

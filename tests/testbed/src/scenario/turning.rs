@@ -21,7 +21,6 @@ fn coordinates(name: &str) -> Option<(i32, i32)> {
 impl Scenario {
     /// The world with traffic, in which the seed draws the robots' headings. It is not among [`Scenario::all`], whose
     /// length decides which scenario a seed has.
-    #[doc(hidden)]
     pub fn with_headings(seed: u64) -> Self {
         let mut problem = traffic_problem().1;
         let mut rng = Rng::new(seed);

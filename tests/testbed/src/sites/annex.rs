@@ -20,7 +20,7 @@ pub(crate) struct Annex {
 }
 
 impl Site {
-    pub fn add_annex(&mut self) -> Result<Annex, String> {
+    pub(crate) fn add_annex(&mut self) -> Result<Annex, String> {
         let start = self.starts[0];
         let number = self.map.add_dead_end(start, 1);
         let vacant = Scenario::of_world(&self.world()?);
@@ -38,12 +38,12 @@ impl Site {
 impl Annex {
     /// The edited world. The first robot's start is changed only if the robot has left it, since otherwise the edit
     /// would mean that staff have moved the robot.
-    pub fn scenario(&self, truth: &WorldState) -> &Scenario {
+    pub(crate) fn scenario(&self, truth: &WorldState) -> &Scenario {
         if truth.facts.contains(&self.old_start) { &self.vacant } else { &self.with_start }
     }
 
     /// Adds the place to the true world, in which no robot moves by an edit.
-    pub fn build(&self, truth: &mut WorldState) {
+    pub(crate) fn build(&self, truth: &mut WorldState) {
         let WorldState { facts, values, .. } = self.vacant.start();
         truth.facts.extend(facts.into_iter().filter(|fact| fact.args.contains(&self.place)));
         truth.values.extend(values.into_iter().filter(|(term, _)| term.args.contains(&self.place)));

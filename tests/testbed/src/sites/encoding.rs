@@ -52,7 +52,7 @@ struct Predicate {
 pub(super) struct Encoding(BTreeMap<&'static str, Predicate>);
 
 impl Encoding {
-    pub fn draw(rng: &mut Rng) -> Encoding {
+    pub(crate) fn draw(rng: &mut Rng) -> Encoding {
         let has_names = rng.chance(0.5);
         let numbers = rng.shuffled(0..PREDICATES.len());
         let predicates = PREDICATES.iter().zip(numbers).map(|(&(name, _), number)| {
@@ -67,7 +67,7 @@ impl Encoding {
         Encoding(predicates.collect())
     }
 
-    pub fn add_headings(&mut self, rng: &mut Rng) {
+    pub(crate) fn add_headings(&mut self, rng: &mut Rng) {
         let has_names = rng.chance(0.5);
         for (number, (name, _)) in (PREDICATES.len()..).zip(OF_HEADINGS) {
             let own = if has_names { name.to_owned() } else { format!("fact{number}") };
@@ -90,25 +90,25 @@ impl Encoding {
     }
 
     /// The condition or effect that a fact holds.
-    pub fn holds(&self, predicate: &str, args: &[&str]) -> String {
+    pub(crate) fn holds(&self, predicate: &str, args: &[&str]) -> String {
         self.literal(predicate, args, true)
     }
 
-    pub fn lacks(&self, predicate: &str, args: &[&str]) -> String {
+    pub(crate) fn lacks(&self, predicate: &str, args: &[&str]) -> String {
         self.literal(predicate, args, false)
     }
 
-    pub fn is_true(&self, state: &WorldState, predicate: &str, args: &[&str]) -> bool {
+    pub(crate) fn is_true(&self, state: &WorldState, predicate: &str, args: &[&str]) -> bool {
         let atom = parse_ground_atom(&self.atom(predicate, args)).expect("the fact parses");
         state.facts.contains(&atom) != self.0[predicate].is_negated
     }
 
     /// What the initial state has to say for a fact to hold or not.
-    pub fn initially(&self, predicate: &str, args: &[impl AsRef<str>], holds: bool) -> Option<String> {
+    pub(crate) fn initially(&self, predicate: &str, args: &[impl AsRef<str>], holds: bool) -> Option<String> {
         (holds != self.0[predicate].is_negated).then(|| self.atom(predicate, args))
     }
 
-    pub fn declarations(&self) -> String {
+    pub(crate) fn declarations(&self) -> String {
         let declaration = |(predicate, types): &(&str, &[&str])| {
             let params = types.iter().enumerate().map(|(number, kind)| format!("?x{number} - {kind}"));
             self.atom(predicate, &Vec::from_iter(params))

@@ -23,13 +23,13 @@ pub(crate) enum Fault {
 
 impl Fault {
     /// Whether a step uses what hangs or fails.
-    pub fn strikes(&self, act: &GroundAct) -> bool {
+    pub(crate) fn strikes(&self, act: &GroundAct) -> bool {
         let (Fault::Hangs(name) | Fault::Fails(name)) = self else { return false };
         act.action == name.as_str() || act.args.iter().any(|arg| arg == name.as_str())
     }
 
     /// The names of what is broken.
-    pub fn names(&self) -> Vec<String> {
+    pub(crate) fn names(&self) -> Vec<String> {
         match self {
             Fault::Hangs(name) | Fault::Fails(name) => vec![name.clone()],
             Fault::OffDuty(robot) => vec![format!("r{robot}")],
@@ -40,7 +40,7 @@ impl Fault {
 
 impl Site {
     /// Each kind of thing that the site has is as likely to break as any other.
-    pub fn draw_fault(&self, rng: &mut Rng) -> Fault {
+    pub(crate) fn draw_fault(&self, rng: &mut Rng) -> Fault {
         let (map, robots) = (&self.map, self.starts.len());
         let is_plain = |way: &&Way| {
             way.passage == Passage::Lane && map.zone_of(way.from).is_none() && map.zone_of(way.to).is_none()
@@ -75,7 +75,7 @@ impl Site {
     }
 
     /// Orders that take the totes back, and have some of them wrapped.
-    pub fn orders_back(&self) -> Vec<Order> {
+    pub(crate) fn orders_back(&self) -> Vec<Order> {
         let back = |(number, order): (usize, &Order)| Order {
             from: order.to,
             to: order.from,

@@ -34,7 +34,7 @@ fn heading(number: usize) -> String {
 impl Site {
     /// Makes the site's robots turn. Given a separate `rng`, the rest of the site is drawn as it would be without
     /// headings.
-    pub fn draw_headings(&mut self, rng: &mut Rng) {
+    pub(crate) fn draw_headings(&mut self, rng: &mut Rng) {
         let draw = |rng: &mut Rng| rng.range(0, HEADINGS as u64) as usize;
         let mut arrivals = vec![draw(rng)];
         for place in 1..self.map.places {

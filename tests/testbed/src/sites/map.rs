@@ -45,7 +45,7 @@ fn pick(rng: &mut Rng, places: &Range<usize>) -> usize {
 }
 
 impl Map {
-    pub fn draw(rng: &mut Rng, places: usize) -> Map {
+    pub(crate) fn draw(rng: &mut Rng, places: usize) -> Map {
         let mut map = Map::default();
         let count = if places >= 24 && rng.chance(0.4) { rng.range(2, 4) as usize } else { 1 };
         let longest = if rng.chance(0.5) { 1 } else { 5 };
@@ -71,7 +71,7 @@ impl Map {
     }
 
     /// Adds a dead end beside a place, and gives its number.
-    pub fn add_dead_end(&mut self, beside: usize, time: u64) -> usize {
+    pub(crate) fn add_dead_end(&mut self, beside: usize, time: u64) -> usize {
         self.places += 1;
         self.join(beside, self.places - 1, time, Passage::Lane);
         self.places - 1
@@ -131,11 +131,11 @@ impl Map {
         }
     }
 
-    pub fn zone_of(&self, place: usize) -> Option<usize> {
+    pub(crate) fn zone_of(&self, place: usize) -> Option<usize> {
         self.zones.iter().position(|zone| zone.contains(&place))
     }
 
-    pub fn is_dead_end(&self, place: usize) -> bool {
+    pub(crate) fn is_dead_end(&self, place: usize) -> bool {
         let mut neighbours = self.ways.iter().filter_map(|way| match way {
             Way { from, to, .. } if *from == place => Some(to),
             Way { from, to, .. } => (*to == place).then_some(from),
@@ -145,7 +145,7 @@ impl Map {
     }
 
     /// The fewest moves from one place to another; `usize::MAX` if there is no way.
-    pub fn moves_between(&self, from: usize, to: usize) -> usize {
+    pub(crate) fn moves_between(&self, from: usize, to: usize) -> usize {
         let mut moves = vec![usize::MAX; self.places];
         moves[from] = 0;
         let mut open = VecDeque::from([from]);

@@ -80,7 +80,7 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    pub fn draw(rng: &mut Rng) -> Site {
+    pub(crate) fn draw(rng: &mut Rng) -> Site {
         // Most teams are small, so that many sites can be tried.
         let most = if rng.chance(0.25) { MOST_ROBOTS } else { 8 };
         let robots = rng.range(2, most + 1) as usize;
@@ -152,7 +152,7 @@ impl Site {
     }
 
     /// For each order: its goal, and the fewest steps that any plan needs for it.
-    pub fn goals(&self) -> Vec<(String, usize)> {
+    pub(crate) fn goals(&self) -> Vec<(String, usize)> {
         let goal = |(number, order): (usize, &Order)| {
             let moves = self.map.moves_between(order.from, order.to);
             (self.goal(number, order), moves + 2 * moves.min(1))
@@ -161,7 +161,7 @@ impl Site {
     }
 
     /// What its standing rule wants to hold always, if it has one.
-    pub fn invariant(&self) -> Option<String> {
+    pub(crate) fn invariant(&self) -> Option<String> {
         let is_taken = |place: usize, robot: &str| {
             let place = format!("p{place}");
             match self.counts_places {

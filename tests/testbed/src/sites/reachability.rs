@@ -68,7 +68,7 @@ impl<'a> Reachability<'a> {
     }
 
     /// Whether it is proved that no plan fulfils the order for the tote with this number.
-    pub fn refutes(&self, number: usize, order: &Order) -> bool {
+    pub(crate) fn refutes(&self, number: usize, order: &Order) -> bool {
         let name = format!("t{number}");
         let Some(tote) = self.tote(&name) else { return true };
         let is_delivered = |tote: &Tote| {

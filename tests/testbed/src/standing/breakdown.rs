@@ -6,13 +6,12 @@
 
 use std::time::Duration;
 
-use lamma_coordinator::standing::internal::OpenMissions;
-use lamma_coordinator::standing::{
-    Answer, Objective, Rejection, Request, Standing, State, Submission, Ticket,
-};
 use lamma_pddl::parse_condition;
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
+use lamma_standing::{
+    Answer, Objective, OpenMissions, Rejection, Request, Standing, State, Submission, Ticket,
+};
 
 use super::executors::Executors;
 use super::invariants::{Invariant, Violation};
@@ -82,19 +81,19 @@ impl<'a> Breakdown<'a> {
             Some(Begun { steps_before: steps, busy_until: now, is_reporting, judged_at: None, passed: None });
     }
 
-    pub fn has_begun(&self) -> bool {
+    pub(crate) fn has_begun(&self) -> bool {
         self.begun.is_some()
     }
 
-    pub fn is_reporting(&self) -> bool {
+    pub(crate) fn is_reporting(&self) -> bool {
         self.begun.as_ref().is_some_and(|begun| begun.is_reporting)
     }
 
-    pub fn note_effort(&mut self, effort: Duration) {
+    pub(crate) fn note_effort(&mut self, effort: Duration) {
         self.idle_effort += effort;
     }
 
-    pub fn note_step(&mut self, ends_at: Tick) {
+    pub(crate) fn note_step(&mut self, ends_at: Tick) {
         self.idle_effort = Duration::ZERO;
         self.begun.iter_mut().for_each(|begun| begun.busy_until = begun.busy_until.max(ends_at));
     }
@@ -113,14 +112,14 @@ impl<'a> Breakdown<'a> {
         self.orders.iter().enumerate().filter(|_| self.has_begun()).filter(is_new).map(submit).collect()
     }
 
-    pub fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
+    pub(crate) fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
         if let Some(begun) = self.begun.as_mut().filter(|_| ticket == OBSERVE && answer.is_ok()) {
             begun.is_reporting = false;
         }
     }
 
     /// Judges a team that has paused with each order done or naming the broken thing, once in each pause.
-    pub fn judge_pause(&mut self, team: &Standing, executors: &Executors, now: Tick, steps: usize) {
+    pub(crate) fn judge_pause(&mut self, team: &Standing, executors: &Executors, now: Tick, steps: usize) {
         let is_new = |it: &Begun| it.is_in_new_pause(now, steps);
         let is_settled = |number: usize| {
             team.missions().find(|it| it.submission.id == id(number)).is_some_and(|it| {
@@ -134,7 +133,7 @@ impl<'a> Breakdown<'a> {
     }
 
     /// Whether it is time for the verdict.
-    pub fn is_over(&self, team: &Standing, now: Tick, steps: usize) -> bool {
+    pub(crate) fn is_over(&self, team: &Standing, now: Tick, steps: usize) -> bool {
         let Some(begun) = &self.begun else { return false };
         let is_done =
             |number| team.missions().any(|it| it.submission.id == id(number) && it.state == State::Done);
@@ -222,7 +221,7 @@ impl<'a> Breakdown<'a> {
 
 #[cfg(test)]
 mod tests {
-    use lamma_coordinator::AllocationRule;
+    use lamma_planning::plan::allocation::AllocationRule;
 
     use super::*;
     use crate::rng::Rng;

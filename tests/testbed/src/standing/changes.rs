@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::standing::{Answer, Rejection, Request, Ticket};
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
+use lamma_standing::{Answer, Rejection, Request, Ticket};
 
 use crate::rng::Rng;
 
@@ -29,7 +29,11 @@ pub(super) struct Changes {
 
 impl Changes {
     /// In the end the team has all `needed` items.
-    pub fn draw(rng: &mut Rng, is_declared: impl Fn(&str) -> bool, needed: &[&'static str]) -> Changes {
+    pub(crate) fn draw(
+        rng: &mut Rng,
+        is_declared: impl Fn(&str) -> bool,
+        needed: &[&'static str],
+    ) -> Changes {
         let passing = [&PASSING_ROBOTS[..], &ITEMS[1..]].concat();
         let absent: BTreeSet<&str> = passing.iter().copied().filter(|name| !is_declared(name)).collect();
         let (mut all, mut at_last) = (Vec::new(), absent.clone());
@@ -60,7 +64,7 @@ impl Changes {
     }
 
     /// A refusal counts as a confirmation if it says that the request has been carried out before.
-    pub fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
+    pub(crate) fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
         let Some(change) = self.all.get(self.done).filter(|_| ticket == self.ticket()) else { return };
         let is_done = match answer {
             Ok(_) | Err(Rejection::NotFound(_)) => true,
@@ -74,17 +78,17 @@ impl Changes {
     }
 
     /// Whether the team may know nothing of the object at this time.
-    pub fn is_unsettled(&self, name: &str, now: Tick) -> bool {
+    pub(crate) fn is_unsettled(&self, name: &str, now: Tick) -> bool {
         self.absent.contains(name)
             || self.all.get(self.done).is_some_and(|it| it.name == name && it.due <= now)
     }
 
-    pub fn are_done(&self) -> bool {
+    pub(crate) fn are_done(&self) -> bool {
         self.done == self.all.len()
     }
 
     /// The confirmed changes of items, and those of robots.
-    pub fn counts(&self) -> (usize, usize) {
+    pub(crate) fn counts(&self) -> (usize, usize) {
         let items = self.all[..self.done].iter().filter(|change| ITEMS.contains(&change.name)).count();
         (items, self.done - items)
     }

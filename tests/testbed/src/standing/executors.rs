@@ -41,24 +41,24 @@ fn act_of(step: &Assignment) -> GroundAct {
 
 impl Executors<'_> {
     /// A `start` has arrived.
-    pub fn receive(&mut self, step: &Assignment) -> Result<(), Violation> {
+    pub(crate) fn receive(&mut self, step: &Assignment) -> Result<(), Violation> {
         if !self.starts.insert(step.id.clone()) {
             return Err((Invariant::StartedOnce, format!("{} is started again", step.id)));
         }
         Ok(())
     }
 
-    pub fn is_open(&self, id: &str) -> bool {
+    pub(crate) fn is_open(&self, id: &str) -> bool {
         self.truth.running.contains_key(id) || self.queued.values().any(|step| step.id == id)
     }
 
     /// The steps that run, and those that are granted behind them.
-    pub fn open_steps(&self) -> impl Iterator<Item = GroundAct> {
+    pub(crate) fn open_steps(&self) -> impl Iterator<Item = GroundAct> {
         self.truth.running.values().map(|step| step.act.clone()).chain(self.queued.values().map(act_of))
     }
 
     /// The true state if all open steps succeeded.
-    pub fn state_after_open_steps(&self) -> WorldState {
+    pub(crate) fn state_after_open_steps(&self) -> WorldState {
         let Truth { interpreter, state, running } = &self.truth;
         let mut state = state.clone();
         for (id, first) in running {
@@ -71,22 +71,22 @@ impl Executors<'_> {
         state
     }
 
-    pub fn has_succeeded(&self, id: &str) -> bool {
+    pub(crate) fn has_succeeded(&self, id: &str) -> bool {
         self.outcomes.get(id).is_some_and(|outcome| outcome.ok)
     }
 
-    pub fn begin(&mut self, step: &Assignment) -> Result<(), Violation> {
+    pub(crate) fn begin(&mut self, step: &Assignment) -> Result<(), Violation> {
         self.truth.start(&step.id, &act_of(step))
     }
 
-    pub fn finish(&mut self, id: &str, ok: bool, forgotten: bool) -> Result<Outcome, Violation> {
+    pub(crate) fn finish(&mut self, id: &str, ok: bool, forgotten: bool) -> Result<Outcome, Violation> {
         let outcome = Outcome { ok, observations: self.truth.finish(id, ok)?, forgotten };
         self.outcomes.insert(id.into(), outcome.clone());
         Ok(outcome)
     }
 
     /// `None` while the attempt is open. One that never started is barred from now on.
-    pub fn look_up(&mut self, id: &str) -> Option<Outcome> {
+    pub(crate) fn look_up(&mut self, id: &str) -> Option<Outcome> {
         (!self.is_open(id)).then(|| self.outcomes.entry(id.into()).or_default().clone())
     }
 }

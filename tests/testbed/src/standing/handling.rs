@@ -1,9 +1,9 @@
 //! A person pauses the team, changes the true world by hand, reports that, and lets the team go on.
 
-use lamma_coordinator::standing::{Answer, Rejection, Request, Ticket};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
+use lamma_standing::{Answer, Rejection, Request, Ticket};
 
 use crate::rng::Rng;
 use crate::scenario::CELLS;
@@ -34,11 +34,11 @@ pub(super) struct Handling {
 
 impl Handling {
     /// Nobody touches anything.
-    pub fn none() -> Handling {
+    pub(crate) fn none() -> Handling {
         Handling { due: Tick(0), place: "", stage: Stage::Done, observations: 0 }
     }
 
-    pub fn draw(rng: &mut Rng, is_grid: bool) -> Handling {
+    pub(crate) fn draw(rng: &mut Rng, is_grid: bool) -> Handling {
         let stage = if rng.chance(0.4) { Stage::Pausing } else { Stage::Done };
         let places: &[&str] = if is_grid { &CELLS } else { &["table", "floor", "cupboard"] };
         let place = places[rng.range(0, places.len() as u64) as usize];
@@ -46,7 +46,7 @@ impl Handling {
     }
 
     /// Changes the true world, once the paused team stands still.
-    pub fn act(&mut self, truth: &mut WorldState) {
+    pub(crate) fn act(&mut self, truth: &mut WorldState) {
         if self.stage != Stage::Paused {
             return;
         }
@@ -96,7 +96,7 @@ impl Handling {
         }
     }
 
-    pub fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
+    pub(crate) fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
         self.stage = match (ticket, &self.stage, answer) {
             (PAUSE, Stage::Pausing, Ok(_)) => Stage::Paused,
             (OBSERVE, Stage::Reporting(..), Ok(_)) => {
@@ -112,16 +112,16 @@ impl Handling {
     }
 
     /// Whether no step may begin.
-    pub fn is_paused(&self) -> bool {
+    pub(crate) fn is_paused(&self) -> bool {
         matches!(self.stage, Stage::Paused | Stage::Reporting(..))
     }
 
     /// Whether the team may not know of the change yet.
-    pub fn is_reporting(&self) -> bool {
+    pub(crate) fn is_reporting(&self) -> bool {
         matches!(self.stage, Stage::Reporting(..))
     }
 
-    pub fn is_done(&self) -> bool {
+    pub(crate) fn is_done(&self) -> bool {
         self.stage == Stage::Done
     }
 }

@@ -4,7 +4,6 @@
 
 /// A property of every schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Invariant {
     /// No executor is told twice to start one attempt.
     StartedOnce,
@@ -26,10 +25,8 @@ pub enum Invariant {
     /// Every robot has the charge to reach a charger that works.
     CanRecharge,
     /// No robot keeps driving or charging without getting closer to finishing a job, charging or making way.
-    #[doc(hidden)]
     GetsCloser,
     /// No charger that works is said to fail, and a mission behind a stranded robot waits and names it.
-    #[doc(hidden)]
     BlamesTheCause,
 }
 
@@ -38,7 +35,6 @@ pub type Violation = (Invariant, String);
 
 /// A mistake that is put in on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SeededBug {
     /// A restarted robot uses its old session.
     SessionReused,
@@ -57,13 +53,10 @@ pub enum SeededBug {
     /// A pause is confirmed, and has no effect.
     PauseIgnored,
     /// An executor begins a step that was granted ahead although the one before it has failed.
-    #[doc(hidden)]
     GoesOnAfterFailure,
     /// On a drawn site, the team's computations never return once the faults are over.
-    #[doc(hidden)]
     ResultsLost,
     /// On a drawn site, a robot that goes off duty for good takes all others with it.
-    #[doc(hidden)]
     AbsenceSpreads,
 }
 
@@ -76,7 +69,6 @@ impl SeededBug {
 
 /// What the schedules have exercised.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Totals {
     /// Missions that were accepted.
     pub missions: usize,
@@ -89,10 +81,8 @@ pub struct Totals {
     /// `resolve` requests.
     pub resolutions: usize,
     /// Additions and removals of items.
-    #[doc(hidden)]
     pub item_changes: usize,
     /// Additions and removals of robots.
-    #[doc(hidden)]
     pub robot_changes: usize,
     /// Rules that the team has confirmed.
     pub rules: usize,
@@ -101,46 +91,32 @@ pub struct Totals {
     /// Changes by hand that were reported during a pause.
     pub observations: usize,
     /// Steps that were started behind an open one.
-    #[doc(hidden)]
     pub steps_ahead: usize,
     /// Steps ahead that were given up because an earlier step failed.
-    #[doc(hidden)]
     pub void_steps: usize,
     /// Missions of a higher priority than the one before.
-    #[doc(hidden)]
     pub urgent_missions: usize,
     /// Times that an executor took its robot off duty.
-    #[doc(hidden)]
     pub absences: usize,
     /// Schedules with a series, a stay and a hold.
-    #[doc(hidden)]
     pub routines: usize,
     /// Schedules on a drawn site.
-    #[doc(hidden)]
     pub sites: usize,
     /// Schedules on a drawn site on which something then broke for good.
-    #[doc(hidden)]
     pub lasting_faults: usize,
     /// Orders that are proved impossible after such a fault.
-    #[doc(hidden)]
     pub obstructed_missions: usize,
     /// Missions on drawn sites, before and after such a fault.
-    #[doc(hidden)]
     pub judged_missions: usize,
     /// Those of them of which the judge could not tell whether the team has done enough.
-    #[doc(hidden)]
     pub undecided_missions: usize,
     /// Edits of a site's files that a restarted team has taken over.
-    #[doc(hidden)]
     pub edits: usize,
     /// Robots that were stranded on a site whose battery cannot cover the allowances.
-    #[doc(hidden)]
     pub excused_robots: usize,
     /// Trips on tight sites: a robot's moves between two of its other steps.
-    #[doc(hidden)]
     pub trips: usize,
     /// Those of them that visit a place four times or more.
-    #[doc(hidden)]
     pub wandering_trips: usize,
 }
 

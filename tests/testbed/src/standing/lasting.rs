@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lamma_coordinator::standing::{MissionStatus, State};
+use lamma_standing::{MissionStatus, State};
 
 use super::invariants::{Invariant, Totals, Violation};
 use crate::rng::Rng;

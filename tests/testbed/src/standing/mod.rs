@@ -23,14 +23,9 @@ mod tight;
 mod truth;
 mod verdict;
 
+pub use batch::{Batch, run_batch};
 pub use invariants::{Invariant, SeededBug, Totals, Violation};
 pub use schedule::Schedules;
-
-/// What lamma's crates share among themselves. It is no interface, and may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::batch::{Batch, run_batch};
-}
 
 #[cfg(test)]
 mod tests {

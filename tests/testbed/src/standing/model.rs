@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use lamma_coordinator::standing::internal::{self, NoRule, Rules};
-use lamma_coordinator::standing::{Standing, StandingDone, StandingJob, State};
-use lamma_coordinator::{Understanding, Understood};
+use lamma_machine::language::rule::NoRule;
+use lamma_machine::machine::work::{Done, Work};
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::parse_condition;
+use lamma_planning::mission::understand::{MissionSpec, Understood};
 use lamma_protocol::JobId;
+use lamma_standing::{self, Rules, Standing, StandingDone, StandingJob, State};
 
 use super::changes::ITEMS;
 use super::operator::Operator;
@@ -35,7 +36,7 @@ pub(super) enum Reply {
 /// A slow model that sometimes fails.
 pub(super) struct Model {
     rng: Rng,
-    /// The goal of each instruction by its mission's id; `None` if its reading fails.
+    /// The goal of each instruction by its text; `None` if its reading fails.
     meanings: BTreeMap<String, Option<GroundAtom>>,
     /// It reads no instruction until all PDDL goals are reached, which therefore must not wait for it.
     is_silent: bool,
@@ -45,7 +46,7 @@ pub(super) struct Model {
 impl Model {
     /// Draws the model, and adds instructions to the operator's missions. They are about the one item that is never
     /// removed.
-    pub fn draw(mut rng: Rng, operator: &mut Operator) -> Model {
+    pub(crate) fn draw(mut rng: Rng, operator: &mut Operator) -> Model {
         let mut meanings = BTreeMap::new();
         for _ in 0..rng.range(1, 5) {
             let goal = GroundAtom::new("in", [ITEMS[0], if rng.chance(0.5) { "cupboard" } else { "floor" }]);
@@ -57,35 +58,34 @@ impl Model {
     }
 
     /// Sets up a coordinator that has started. The jobs of the one before it are lost.
-    pub fn serve(&mut self, team: Standing) -> Standing {
+    pub(crate) fn serve(&mut self, team: Standing) -> Standing {
         self.withheld.clear();
         let rules = Rules { has_slow_model: true, parallel_readings: PARALLEL_READINGS, ..Rules::default() };
-        internal::with_rules(team, rules)
+        team.with_rules(rules)
     }
 
-    pub fn reply(&mut self, id: JobId, job: StandingJob) -> Reply {
+    pub(crate) fn reply(&mut self, id: JobId, job: StandingJob) -> Reply {
         match job {
-            StandingJob::Read(submission, _) => {
-                let understood = match &self.meanings[&submission.id] {
+            StandingJob::Core(Work::ReadTurn(turn)) => {
+                let understood = match &self.meanings[&turn.text] {
                     Some(goal) => {
                         let goal = parse_condition(&goal.to_string()).expect("the goal parses");
-                        Understood::Yes(Understanding::of_goal(&goal))
+                        Understood::Yes(MissionSpec::of_goal(&goal))
                     }
                     None => Understood::NoAnswer(FAILURE.into()),
                 };
-                let done = StandingDone::Read(Box::new(understood));
+                let done = StandingDone::Core(Done::TurnRead(understood.into()));
                 if self.is_silent {
                     self.withheld.push((id, done));
                     return Reply::Withheld;
                 }
                 Reply::After(self.delay_us(LONGEST_READING_US), Box::new(done))
             }
-            StandingJob::Core(work) if internal::is_rule_reading(id) && self.rng.chance(FAILURE_RATE) => {
-                let failed = internal::run_rule_reading(work, |_| Err(NoRule::Unread(FAILURE.into())));
-                let done = StandingDone::Core(failed.expect("the job reads a rule"));
+            StandingJob::Core(Work::ReadRule(_)) if self.rng.chance(FAILURE_RATE) => {
+                let done = StandingDone::Core(Done::RuleRead(Err(NoRule::Unread(FAILURE.into()))));
                 Reply::After(self.delay_us(LONGEST_RULE_READING_US), Box::new(done))
             }
-            job if internal::is_rule_reading(id) => {
+            job @ StandingJob::Core(Work::ReadRule(_)) => {
                 Reply::Usual(Box::new(job), self.delay_us(LONGEST_RULE_READING_US))
             }
             job => Reply::Usual(Box::new(job), 0),
@@ -99,7 +99,7 @@ impl Model {
     }
 
     /// The readings that were withheld, once the operator's goals are reached.
-    pub fn release(&mut self, operator: &Operator, team: &Standing) -> Vec<(JobId, StandingDone)> {
+    pub(crate) fn release(&mut self, operator: &Operator, team: &Standing) -> Vec<(JobId, StandingDone)> {
         self.is_silent &= !operator.has_reached_goals(team);
         if self.is_silent { Vec::new() } else { std::mem::take(&mut self.withheld) }
     }

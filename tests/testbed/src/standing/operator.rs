@@ -2,11 +2,11 @@
 //! checks the team's answers against the true world: no accepted mission is lost, and none is called done before its
 //! goal has held.
 
-use lamma_coordinator::standing::{Notice, Objective, Request, Standing, State, Submission, Ticket};
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{parse_condition, parse_ground_atom};
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
+use lamma_standing::{Notice, Objective, Request, Standing, State, Submission, Ticket};
 
 use super::changes::{Changes, ITEMS};
 use super::invariants::{Invariant, Violation};
@@ -42,7 +42,7 @@ pub(super) struct Operator {
 
 impl Operator {
     /// Draws one to three missions that put an item somewhere. They may coincide or contradict each other.
-    pub fn draw(rng: &mut Rng, is_declared: impl Fn(&str) -> bool) -> Operator {
+    pub(crate) fn draw(rng: &mut Rng, is_declared: impl Fn(&str) -> bool) -> Operator {
         let (mut wanted, mut items) = (Vec::new(), Vec::new());
         for number in 0..rng.range(1, 4) {
             let item = ITEMS[rng.range(0, ITEMS.len() as u64) as usize];
@@ -54,7 +54,7 @@ impl Operator {
     }
 
     /// Deliveries on the grid.
-    pub fn draw_deliveries(rng: &mut Rng) -> Operator {
+    pub(crate) fn draw_deliveries(rng: &mut Rng) -> Operator {
         let mut wanted = Vec::new();
         for number in 0..rng.range(1, 4) {
             let tote = ITEMS[rng.range(0, 2) as usize];
@@ -66,7 +66,7 @@ impl Operator {
 
     /// A mission for each of the `goals`, which are conjunctions of facts. Every second one is due at `calm`, when the
     /// faults are over.
-    pub fn draw_orders(rng: &mut Rng, goals: Vec<String>, calm: Tick) -> Operator {
+    pub(crate) fn draw_orders(rng: &mut Rng, goals: Vec<String>, calm: Tick) -> Operator {
         let wanted = |(number, goal): (usize, String)| {
             let condition = parse_condition(&goal).expect("the goal parses");
             let facts =
@@ -87,29 +87,30 @@ impl Operator {
     }
 
     /// Adds an instruction that means this goal, and gives its id. It comes among the first missions.
-    pub fn add_instruction(&mut self, rng: &mut Rng, goal: GroundAtom, end: State) -> String {
+    pub(crate) fn add_instruction(&mut self, rng: &mut Rng, goal: GroundAtom, end: State) -> String {
         let mut wanted = Wanted::draw(rng, self.wanted.len() as u64, goal);
-        wanted.submission.objective = Objective::Instruction("Tidy up".into());
+        let text = format!("Tidy up, part {}", self.wanted.len());
+        wanted.submission.objective = Objective::Instruction(text.clone());
         wanted.submission.confirm = Some(false);
-        let (id, due) = (wanted.submission.id.clone(), Tick(rng.range(0, 400_000)));
+        let due = Tick(rng.range(0, 400_000));
         self.wanted.insert(0, Wanted { due, end, ..wanted });
-        id
+        text
     }
 
     /// Whether the missions with a PDDL goal are done.
-    pub fn has_reached_goals(&self, team: &Standing) -> bool {
+    pub(crate) fn has_reached_goals(&self, team: &Standing) -> bool {
         let mut goals = self.wanted.iter().filter(|it| matches!(it.submission.objective, Objective::Goal(_)));
         goals.all(|goal| {
             team.missions().any(|it| it.submission.id == goal.submission.id && it.state == State::Done)
         })
     }
 
-    pub fn has_submitted_all(&self) -> bool {
+    pub(crate) fn has_submitted_all(&self) -> bool {
         self.accepted() == self.wanted.len()
     }
 
     /// The missions that are more urgent than one before them.
-    pub fn urgent(&self) -> usize {
+    pub(crate) fn urgent(&self) -> usize {
         self.wanted
             .windows(2)
             .filter(|pair| pair[1].submission.priority > pair[0].submission.priority)
@@ -124,13 +125,13 @@ impl Operator {
         submissions.chain(self.changes.request(now, truth)).collect()
     }
 
-    pub fn watch(&mut self, truth: &WorldState) {
+    pub(crate) fn watch(&mut self, truth: &WorldState) {
         for wanted in &mut self.wanted {
             wanted.reached |= wanted.goal.iter().all(|fact| truth.facts.contains(fact));
         }
     }
 
-    pub fn hear(&mut self, notice: Notice) -> Result<(), Violation> {
+    pub(crate) fn hear(&mut self, notice: Notice) -> Result<(), Violation> {
         if let Notice::Answer(ticket, answer) = &notice {
             self.changes.hear(*ticket, answer);
         }
@@ -153,7 +154,7 @@ impl Operator {
     }
 
     /// Whether all missions are done. An accepted one that the team does not know is a violation.
-    pub fn is_served(&self, team: &Standing) -> Result<bool, Violation> {
+    pub(crate) fn is_served(&self, team: &Standing) -> Result<bool, Violation> {
         self.wanted.iter().try_fold(
             self.changes.are_done(),
             |served, Wanted { submission, accepted, end, .. }| match team

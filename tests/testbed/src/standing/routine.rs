@@ -4,13 +4,13 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::standing::{
-    Answer, HoldState, MissionStatus, Notice, Objective, Pause, Request, Resume, Standing, State, Stay,
-    Submission, Ticket,
-};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
 use lamma_protocol::{AgentId, Tick};
+use lamma_standing::{
+    Answer, HoldState, MissionStatus, Notice, Objective, Pause, Request, Resume, Standing, State, Stay,
+    Submission, Ticket,
+};
 use lamma_world::World;
 
 use super::invariants::{Invariant, Violation};
@@ -163,16 +163,12 @@ impl Routine {
         let robots = Vec::from_iter(self.one.map(|agent| format!("r{}", agent.0)));
         match self.stage {
             Stage::Pausing(due) if due <= now => {
-                let mut pause = Pause::default();
-                pause.robots = robots;
-                pause.now = true;
+                let pause = Pause { robots, now: true };
                 requests.push((PAUSE, Request::PauseRobots(pause)));
             }
             Stage::Paused(until) if until <= now => self.stage = Stage::Resuming,
             Stage::Resuming => {
-                let mut resume = Resume::default();
-                resume.robots = robots;
-                requests.push((RESUME, Request::ResumeRobots(resume)));
+                requests.push((RESUME, Request::ResumeRobots(Resume { robots })));
             }
             _ => {}
         }
@@ -184,11 +180,11 @@ impl Routine {
         matches!(self.stage, Stage::Paused(_)) && self.one.is_none_or(|one| one == agent)
     }
 
-    pub fn note_success(&mut self, act: GroundAct, now: Tick) {
+    pub(crate) fn note_success(&mut self, act: GroundAct, now: Tick) {
         self.history.push((act, now));
     }
 
-    pub fn hear(&mut self, notice: &Notice, truth: &Truth<'_>, now: Tick) -> Result<(), Violation> {
+    pub(crate) fn hear(&mut self, notice: &Notice, truth: &Truth<'_>, now: Tick) -> Result<(), Violation> {
         match notice {
             Notice::Answer(PAUSE, Ok(answer)) if matches!(self.stage, Stage::Pausing(_)) => {
                 self.stage = Stage::Paused(now.after_us(self.hold_us));
@@ -253,7 +249,7 @@ impl Routine {
     }
 
     /// Whether every order is done, and every executor has been let go.
-    pub fn is_over(&self, team: &Standing) -> bool {
+    pub(crate) fn is_over(&self, team: &Standing) -> bool {
         let is_done = |order: &Order| {
             team.missions().any(|it| it.submission.id == order.submission.id && it.state == State::Done)
         };

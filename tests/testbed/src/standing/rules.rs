@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::standing::{Answer, Rejection, Request, RuleText, Ticket};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
+use lamma_standing::{Answer, Rejection, Request, RuleText, Ticket};
 
 use super::invariants::{Invariant, Violation};
 use crate::rng::Rng;
@@ -79,7 +79,7 @@ pub(super) struct Rules {
 }
 
 impl Rules {
-    pub fn draw(rng: &mut Rng) -> Rules {
+    pub(crate) fn draw(rng: &mut Rng) -> Rules {
         let count = rng.range(0, 3);
         let rule = |_| {
             let kind = KINDS[rng.range(0, KINDS.len() as u64) as usize];
@@ -105,7 +105,7 @@ impl Rules {
         requests
     }
 
-    pub fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
+    pub(crate) fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
         for (number, rule) in (0..).zip(&mut self.all) {
             if ticket == Ticket(ADD_TICKETS + number) && rule.stage == Stage::Wanted && answer.is_ok() {
                 rule.stage = Stage::InForce;
@@ -118,12 +118,12 @@ impl Rules {
         }
     }
 
-    pub fn are_done(&self) -> bool {
+    pub(crate) fn are_done(&self) -> bool {
         self.all.iter().all(|rule| rule.stage == Stage::Removed)
     }
 
     /// Judges a step that has truly succeeded. `counts` says of a robot whether the team has it at its true place.
-    pub fn judge(
+    pub(crate) fn judge(
         &mut self,
         before: &WorldState,
         after: &WorldState,

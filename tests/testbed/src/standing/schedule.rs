@@ -10,21 +10,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::bans::Ban;
-use lamma_coordinator::standing::{
-    Notice, Request, RuleText, Standing, StandingDone, StandingJob, State, Ticket, internal,
-};
-use lamma_coordinator::{AllocationRule, Member, Understanding, Understood};
+use lamma_machine::machine::work::{Done, Work};
 use lamma_pddl::{Name, Source, Timing, parse_timed_domain};
 use lamma_planner::WorldState;
-use lamma_protocol::internal::{Input, Output, Packet, Payload};
+use lamma_planning::mission::bans::Ban;
+use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::plan::allocation::AllocationRule;
+use lamma_planning::team::Member;
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, Awaits, Frame, JobId, Machine, Node, Revision, Tick, Topic};
+use lamma_protocol::{
+    AgentId, Awaits, Envelope, Frame, Input, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
+};
 use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_robot::executor::{LinkedDone, LinkedRobot};
-use lamma_simulator::internal::{Site, apply_edits, with_site};
-use lamma_simulator::{Arbiter, WorldOptions};
+use lamma_simulator::{Arbiter, Site, WorldOptions, apply_edits};
+use lamma_standing::{Notice, Request, RuleText, Standing, StandingDone, StandingJob, State, Ticket};
 
 use super::breakdown::Breakdown;
 use super::changes::ITEMS;
@@ -160,31 +161,26 @@ impl Schedules {
     }
 
     /// Runs the dead charger, broken machine or hung appliance that has this number.
-    #[doc(hidden)]
     pub fn run_lasting_fault(&mut self, number: u64) -> Result<(), Violation> {
         super::lasting::run(number, &mut self.totals, self.verbose)
     }
 
     /// Runs the shift on the site with tight batteries that has this number, with a drawn way of charging.
-    #[doc(hidden)]
     pub fn run_charging_site(&mut self, number: u64) -> Result<(), Violation> {
         super::tight::run(number, Variety::Full, &mut self.totals, self.verbose)
     }
 
     /// Runs the same shift with one step that fills the battery, and without standby drain.
-    #[doc(hidden)]
     pub fn run_tight_site(&mut self, number: u64) -> Result<(), Violation> {
         super::tight::run(number, Variety::Crowded, &mut self.totals, self.verbose)
     }
 
     /// Runs the same shift with PDDL goals, and without further robots on the chargers.
-    #[doc(hidden)]
     pub fn run_plain_tight_site(&mut self, number: u64) -> Result<(), Violation> {
         super::tight::run(number, Variety::Plain, &mut self.totals, self.verbose)
     }
 
     /// Runs the schedule with a series, a stay and a hold that has this number.
-    #[doc(hidden)]
     pub fn run_routine(&mut self, number: u64) -> Result<(), Violation> {
         let mut rng = Rng::new(number);
         let world = routine::draw_world(&mut rng).map_err(|why| (Invariant::Finishes, why))?;
@@ -211,7 +207,6 @@ impl Schedules {
     ///
     /// Behind a broken door, many searches are in vain and use up the team's time limit, while no virtual time passes. So the
     /// team has a short limit at first, and the usual one only if it has then made too little progress.
-    #[doc(hidden)]
     pub fn run_site(&mut self, number: u64) -> Result<(), Violation> {
         self.run_site_with(number, None)
     }
@@ -461,7 +456,7 @@ impl<'a> Run<'a> {
             .with_executors(real.filter(|_| self.bug != Some(SeededBug::DeadProcessLetsGo)));
         let site =
             Site { agent_types: vec![Name::new("robot")], robot_slots: self.slots(), executor_for_all: true };
-        let options = with_site(options.with_timing(self.timing.clone()), site);
+        let options = options.with_timing(self.timing.clone()).with_site(site);
         Arbiter::with_options(scenario.world(None), options).map_err(|error| error.to_string())
     }
 
@@ -662,7 +657,7 @@ impl<'a> Run<'a> {
     fn deliver_to_robot(&mut self, agent: AgentId, stimulus: Stimulus) -> Result<(), Violation> {
         let Some(mut robot) = self.robots.remove(&agent) else { return Ok(()) };
         match stimulus {
-            Stimulus::Robot(job, done) => robot.handle_typed(self.now, Input::Done(job, done)),
+            Stimulus::Robot(job, done) => robot.handle(self.now, Input::Done(job, done)),
             Stimulus::Bus(Content::Frame(words)) => self.host(Node::Robot(agent)).unseen = Some(words),
             other => feed(&mut robot, self.now, other),
         }
@@ -692,13 +687,13 @@ impl<'a> Run<'a> {
     fn deliver_to_team(&mut self, stimulus: Stimulus) -> Result<(), Violation> {
         let Some(mut team) = self.team.take() else { return Ok(()) };
         match stimulus {
-            Stimulus::Team(job, done) => team.handle_typed(self.now, Input::Done(job, *done)),
+            Stimulus::Team(job, done) => team.handle(self.now, Input::Done(job, *done)),
             other => feed(&mut team, self.now, other),
         }
         let Some(jobs) = self.drain(Node::Coordinator, &mut team) else { return Ok(()) };
         for (id, job) in jobs {
             // While lost robots bar the way, such a search is long and in vain. Their return cancels it.
-            if let Some(shift) = self.shift.as_ref().filter(|_| internal::is_long_plan(id)) {
+            if let Some(shift) = self.shift.as_ref().filter(|_| lamma_standing::is_long_plan(id)) {
                 let wait_us = shift.calm.since_us(self.now);
                 self.long_plans.insert(id, job);
                 self.after(wait_us, Event::PlanLong(id));
@@ -737,16 +732,13 @@ impl<'a> Run<'a> {
             Reply::Withheld => return,
         };
         let (done, effort) = crate::jobs::with_effort(|| match job {
-            StandingJob::Core(job) => {
-                let read = internal::run_rule_reading(job, |rule| {
-                    rule.meaning(&no_going_to_the_cupboard(), &BTreeSet::new())
-                });
-                StandingDone::Core(
-                    read.unwrap_or_else(|job| crate::jobs::work(*job, self.scenario.understanding())),
-                )
+            StandingJob::Core(Work::ReadRule(rule)) => StandingDone::Core(Done::RuleRead(
+                rule.meaning(&no_going_to_the_cupboard(), &BTreeSet::new()),
+            )),
+            StandingJob::Core(work) => {
+                StandingDone::Core(crate::jobs::work(work, self.scenario.understanding()))
             }
             StandingJob::Check(check) => StandingDone::Checked(check.run(&AtomicBool::new(false))),
-            StandingJob::Read(..) => StandingDone::Read(Box::new(Understood::Failed("goals only".into()))),
         });
         if self.verbose {
             println!("{} job {:x} takes an effort of {effort:?}", self.now.0, id.0);
@@ -763,7 +755,7 @@ impl<'a> Run<'a> {
         let doomed = self.host(node).doomed.take();
         let journalled = doomed.is_none() || self.rng.chance(0.5);
         let mut jobs = Vec::new();
-        while let Some(output) = machine.poll_typed() {
+        while let Some(output) = machine.poll_output() {
             match output {
                 Output::Persist(record) if journalled => self.host(node).journal.push(record),
                 _ if doomed.is_some() => {}
@@ -790,11 +782,11 @@ impl<'a> Run<'a> {
         Some(jobs)
     }
 
-    fn publish(&mut self, topic: Topic, message: Payload) {
+    fn publish(&mut self, topic: Topic, message: Message) {
         let host = self.host(topic.publisher());
         host.revision = host.revision.next();
-        let packet = Rc::new(Packet { revision: host.revision, payload: message });
-        self.broadcast(Content::Message(topic, packet));
+        let envelope = Rc::new(Envelope { revision: host.revision, message });
+        self.broadcast(Content::Message(topic, envelope));
     }
 
     fn broadcast(&mut self, content: Content) {
@@ -811,10 +803,12 @@ impl<'a> Run<'a> {
     }
 
     fn connect(&mut self, agent: AgentId) {
-        let mut hello = Hello::default();
-        hello.recover = self.has_ledger;
-        hello.hold = self.routine.is_some();
-        hello.ahead = Some(self.ahead[agent.index()]).filter(|ahead| *ahead > 1);
+        let hello = Hello {
+            recover: self.has_ledger,
+            hold: self.routine.is_some(),
+            ahead: Some(self.ahead[agent.index()]).filter(|ahead| *ahead > 1),
+            ..Hello::default()
+        };
         self.link(agent, LinkEvent::Connected);
         self.link(agent, LinkEvent::Message(FromExecutor::Hello(hello)));
         if self.unavailable.contains(&agent) {
@@ -955,9 +949,8 @@ impl<'a> Run<'a> {
     /// Starts and ends the processes of robots that were added and removed.
     fn follow_roster(&mut self) {
         let Some(standing) = &self.team else { return };
-        let Some(team) = internal::team(standing) else { return };
-        let present =
-            internal::robots(standing).into_iter().map(|agent| (agent, team.members[agent.index()].clone()));
+        let Some(team) = standing.team() else { return };
+        let present = standing.robots().into_iter().map(|agent| (agent, team.members[agent.index()].clone()));
         let before = std::mem::replace(&mut self.roster, present.collect());
         for agent in (0..self.slots()).map(AgentId) {
             let [old, new] = [&before, &self.roster]
@@ -980,7 +973,7 @@ impl<'a> Run<'a> {
         if let Some(dead) = &self.reported_dead {
             let mut liveness = Liveness::default();
             liveness.dead.extend(dead);
-            self.publish(Topic::Command, Payload::Liveness(liveness));
+            self.publish(Topic::Command, Message::Liveness(liveness));
         }
         let (Some(arbiter), Some(team)) = (&self.arbiter, &self.team) else { return Ok(false) };
         let settled = arbiter.attempts().next().is_none() && self.executors.truth.running.is_empty();
@@ -1041,7 +1034,7 @@ impl<'a> Run<'a> {
 }
 
 /// What a language model makes of the one rule in English.
-fn no_going_to_the_cupboard() -> Understanding {
+fn no_going_to_the_cupboard() -> MissionSpec {
     let bans = vec![Ban::matching("Go", &[None, Some("cupboard")])];
-    Understanding { subgoals: Vec::new(), bans, ..Understanding::of_goal(&lamma_pddl::ast::Condition::TRUE) }
+    MissionSpec { subgoals: Vec::new(), bans, ..MissionSpec::of_goal(&lamma_pddl::ast::Condition::TRUE) }
 }

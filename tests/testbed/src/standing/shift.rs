@@ -3,11 +3,10 @@
 //! Half of the orders come during the faults, and the others after them. From then on the team may take at most three times
 //! the steps of the plan that `lamma solve` makes for the open missions. If that finds none, they are undecided.
 
-use lamma_coordinator::standing::internal::OpenMissions;
-use lamma_coordinator::standing::{Answer, Rejection, Request, RuleText, Standing, State, Ticket};
 use lamma_pddl::parse_condition;
 use lamma_planner::{GroundCondition, Interpreter, WorldState};
 use lamma_protocol::Tick;
+use lamma_standing::{Answer, OpenMissions, Rejection, Request, RuleText, Standing, State, Ticket};
 
 use super::invariants::{Invariant, Violation};
 use crate::sites::Site;
@@ -57,11 +56,11 @@ impl Shift {
         Some((ADD_RULE, Request::AddRule { id: "ward".into(), text }))
     }
 
-    pub fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
+    pub(crate) fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
         self.is_rule_confirmed |= ticket == ADD_RULE && answer.is_ok();
     }
 
-    pub fn keeps_rule(&self, interpreter: &Interpreter, truth: &WorldState) -> Result<(), Violation> {
+    pub(crate) fn keeps_rule(&self, interpreter: &Interpreter, truth: &WorldState) -> Result<(), Violation> {
         match &self.invariant {
             Some((text, condition)) if !interpreter.holds(truth, condition) => {
                 Err((Invariant::RulesKept, format!("{text} does not hold")))
@@ -71,7 +70,7 @@ impl Shift {
     }
 
     /// Takes note of the open missions, the first time that all orders are in.
-    pub fn begin_counting(&mut self, team: &Standing, steps: usize) {
+    pub(crate) fn begin_counting(&mut self, team: &Standing, steps: usize) {
         if self.reference.is_none() {
             let open = team.missions().filter(|mission| mission.state != State::Done).count();
             self.reference =
@@ -79,13 +78,13 @@ impl Shift {
         }
     }
 
-    pub fn is_hopeless(&self, steps: usize) -> bool {
+    pub(crate) fn is_hopeless(&self, steps: usize) -> bool {
         self.reference.as_ref().is_some_and(|it| steps - it.steps_before > HOPELESS * (self.least_steps + 10))
     }
 
     /// The verdict at the end, with so many steps in all. `unfinished` describes the missions, unless they are done.
     /// Gives the number of missions that are undecided.
-    pub fn judge(&self, steps: usize, unfinished: Option<String>) -> Result<usize, Violation> {
+    pub(crate) fn judge(&self, steps: usize, unfinished: Option<String>) -> Result<usize, Violation> {
         let violation = |how: String| (Invariant::Finishes, how);
         let Some(Reference { missions, steps_before, open }) = &self.reference else {
             return Err(violation(unfinished.unwrap_or("the team's state could never be read".into())));

@@ -30,7 +30,7 @@ impl Truth<'_> {
     }
 
     /// Ends a step and gives what can be observed beyond its outcome: a failed `Put` drops the item on the floor.
-    pub fn finish(&mut self, id: &str, ok: bool) -> Result<Vec<String>, Violation> {
+    pub(crate) fn finish(&mut self, id: &str, ok: bool) -> Result<Vec<String>, Violation> {
         let Some(action) = self.running.remove(id) else { return Ok(Vec::new()) };
         if ok {
             self.interpreter.apply(&mut self.state, &action).map_err(false_belief)?;
@@ -45,7 +45,11 @@ impl Truth<'_> {
         Ok(change.added.iter().map(GroundAtom::to_string).chain(deleted).collect())
     }
 
-    pub fn compare(&self, belief: &WorldState, is_exempt: impl Fn(&str) -> bool) -> Result<(), Violation> {
+    pub(crate) fn compare(
+        &self,
+        belief: &WorldState,
+        is_exempt: impl Fn(&str) -> bool,
+    ) -> Result<(), Violation> {
         let counts = |fact: &&GroundAtom| fact.args.iter().all(|arg| !is_exempt(arg.as_str()));
         match belief.facts.symmetric_difference(&self.state.facts).find(counts) {
             Some(fact) => Err(false_belief(format!("the arbiter is wrong about {fact}"))),

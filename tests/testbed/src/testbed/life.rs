@@ -1,10 +1,8 @@
 //! Processes of the testbed die and are started again, and its supervisor sees to that.
 
-use lamma_coordinator::Responsive;
-use lamma_coordinator::result::RunResult;
-use lamma_protocol::internal::Payload;
+use lamma_planning::mission::result::RunResult;
 use lamma_protocol::liveness::Liveness;
-use lamma_protocol::{AgentId, Node, Topic};
+use lamma_protocol::{AgentId, Message, Node, Topic};
 
 use super::{Delivery, End, Testbed};
 use crate::bugs::Bug;
@@ -56,7 +54,7 @@ impl Testbed<'_> {
                     Ok(records) => records,
                     Err(damage) => return self.checker.violated("GOES-ON", format!("coordinator: {damage}")),
                 };
-                self.coordinator.start(Responsive(self.scenario.coordinator(self.bug, &records, self.now)));
+                self.coordinator.start(self.scenario.coordinator(self.bug, &records, self.now));
             }
             Node::Robot(agent) => {
                 self.robots[agent.index()].start(self.scenario.robot(agent.index()));
@@ -119,7 +117,7 @@ impl Testbed<'_> {
         self.supervisor.revision = self.supervisor.revision.next();
         let mut liveness = Liveness::default();
         liveness.dead.extend(&self.supervisor.dead);
-        let command = Payload::Liveness(liveness);
+        let command = Message::Liveness(liveness);
         for again in 0..60 {
             let at = self.now.after_ms(100 * again);
             self.publish(Node::Supervisor, at, Topic::Command, self.supervisor.revision, command.clone());
@@ -128,19 +126,19 @@ impl Testbed<'_> {
 
     /// What the supervisor is told.
     pub(super) fn hear(&mut self, what: &Delivery) {
-        let Delivery::Content(Content::Message(_, packet)) = what else { return };
-        let Payload::Outcome(outcome) = &packet.payload else { return };
-        if packet.revision <= self.supervisor.heard {
+        let Delivery::Content(Content::Message(_, envelope)) = what else { return };
+        let Message::Outcome(outcome) = &envelope.message else { return };
+        if envelope.revision <= self.supervisor.heard {
             return;
         }
-        self.supervisor.heard = packet.revision;
+        self.supervisor.heard = envelope.revision;
         let Some(json) = &outcome.result else { return };
         self.trace.text(json);
         match serde_json::from_str::<RunResult>(json) {
             Err(error) => self.checker.violated("NO-ERROR", error),
             Ok(mut result) => {
                 if self.bug == Some(Bug::SuccessClaimed) {
-                    result.outcome = lamma_coordinator::result::OutcomeKind::Success;
+                    result.outcome = lamma_planning::mission::result::OutcomeKind::Success;
                 }
                 self.checker.ended(&result, &self.faults);
                 self.supervisor.end = Some(End::Told(Box::new(result)));

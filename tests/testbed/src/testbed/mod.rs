@@ -11,12 +11,12 @@ mod speech;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
-use lamma_coordinator::result::RunResult;
-use lamma_coordinator::{Responsive, WorkDone};
-use lamma_protocol::internal::{Input, Payload};
-use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
+use lamma_machine::machine::Coordinator;
+use lamma_machine::machine::work::Done;
+use lamma_planning::mission::result::RunResult;
+use lamma_protocol::{AgentId, Frame, Input, JobId, Machine, Message, Node, Revision, Tick, Topic};
 use lamma_robot::{Robot, RobotDone};
-use lamma_simulator::internal::Simulator;
+use lamma_simulator::Simulator;
 
 use crate::bugs::Bug;
 use crate::checker::{Checker, Given};
@@ -66,7 +66,7 @@ enum Delivery {
     Content(Content),
     /// A finished job, with the incarnation of the process that asked for it, which may have died since.
     RobotDone(u32, JobId, RobotDone),
-    CoordinatorDone(u32, JobId, Box<WorkDone>),
+    CoordinatorDone(u32, JobId, Box<Done>),
     Timer,
     Kill(Back),
     Start,
@@ -105,7 +105,7 @@ struct Testbed<'a> {
     now: Tick,
     order: u64,
     queue: BinaryHeap<Reverse<Queued>>,
-    coordinator: Process<Responsive>,
+    coordinator: Process<Coordinator>,
     coordinator_disk: Disk,
     arbiter: Process<Simulator>,
     arbiter_disk: Disk,
@@ -190,7 +190,7 @@ impl<'a> Testbed<'a> {
             now: Tick(0),
             order: 0,
             queue: BinaryHeap::new(),
-            coordinator: Process::new(Responsive(scenario.coordinator(bug, &[], Tick(0)))),
+            coordinator: Process::new(scenario.coordinator(bug, &[], Tick(0))),
             coordinator_disk: Disk::new("coordinator"),
             arbiter: Process::new(scenario.arbiter(bug, &[]).expect("the world can be set up")),
             arbiter_disk: Disk::new("simulator"),
@@ -242,7 +242,7 @@ impl<'a> Testbed<'a> {
                 return Ok(end);
             }
         }
-        let phase = self.coordinator.machine.as_ref().map_or("dead", |machine| machine.0.phase());
+        let phase = self.coordinator.machine.as_ref().map_or("dead", Coordinator::phase);
         let seconds = HORIZON_US / 1_000_000;
         Err(format!("ENDS: the coordinator is still {phase}, {seconds} s after the last fault"))
     }
@@ -272,7 +272,7 @@ impl<'a> Testbed<'a> {
 
     fn feed(&mut self, to: Node, what: Delivery) {
         let revision = match &what {
-            Delivery::Content(Content::Message(_, packet)) => packet.revision,
+            Delivery::Content(Content::Message(_, envelope)) => envelope.revision,
             _ => Revision::default(),
         };
         let kind = match &what {
@@ -286,7 +286,7 @@ impl<'a> Testbed<'a> {
         self.trace.input(self.now, to, kind, revision);
         self.trace.tell(self.now, to, || match &what {
             Delivery::Content(content) => format!("hears {content}"),
-            Delivery::RobotDone(_, _, done) => format!("has planned: {:?}", done.result),
+            Delivery::RobotDone(_, _, done) => format!("has planned: {:?}", done.answer),
             Delivery::CoordinatorDone(..) => "has worked something out".into(),
             _ => "looks at the clock".into(),
         });
@@ -309,26 +309,26 @@ impl<'a> Testbed<'a> {
     fn feed_arbiter(&mut self, what: Delivery) {
         let Some(arbiter) = &mut self.arbiter.machine else { return };
         self.given = Given::Other;
-        let Delivery::Content(Content::Message(topic, packet)) = what else {
-            arbiter.handle_typed(self.now, Input::Timeout);
+        let Delivery::Content(Content::Message(topic, envelope)) = what else {
+            arbiter.handle(self.now, Input::Timeout);
             return self.schedules.supply(arbiter);
         };
-        let (mut packet, epoch) = ((*packet).clone(), arbiter.arbiter().epoch());
-        self.given = match &packet.payload {
-            Payload::Request(agent, request) => Given::Request(*agent, request.clone()),
-            Payload::Control { grant, inputs, .. } if !inputs.is_empty() && grant.epoch <= epoch => {
+        let (mut envelope, epoch) = ((*envelope).clone(), arbiter.arbiter().epoch());
+        self.given = match &envelope.message {
+            Message::Request(agent, request) => Given::Request(*agent, request.clone()),
+            Message::Control { grant, inputs, .. } if !inputs.is_empty() && grant.epoch <= epoch => {
                 Given::Other
             }
-            Payload::Control { grant, .. } => Given::Grant(grant.epoch, grant.lost.clone()),
+            Message::Control { grant, .. } => Given::Grant(grant.epoch, grant.lost.clone()),
             _ => Given::Other,
         };
-        if let (Some(Bug::FenceIgnored), Payload::Request(_, request)) = (self.bug, &mut packet.payload) {
+        if let (Some(Bug::FenceIgnored), Message::Request(_, request)) = (self.bug, &mut envelope.message) {
             request.epoch = epoch;
         }
-        arbiter.handle_typed(self.now, Input::Message(topic, packet.clone()));
-        if let (Some(Bug::AppliedTwice), Payload::Request(_, request)) = (self.bug, &mut packet.payload) {
+        arbiter.handle(self.now, Input::Message(topic, envelope.clone()));
+        if let (Some(Bug::AppliedTwice), Message::Request(_, request)) = (self.bug, &mut envelope.message) {
             request.step = request.step.next();
-            arbiter.handle_typed(self.now, Input::Message(topic, packet));
+            arbiter.handle(self.now, Input::Message(topic, envelope));
         }
         self.schedules.supply(arbiter);
     }
@@ -337,21 +337,21 @@ impl<'a> Testbed<'a> {
         let (now, start) = (self.now, self.coordinator.revision.incarnation);
         let Some(coordinator) = &mut self.coordinator.machine else { return };
         match what {
-            Delivery::Content(Content::Message(topic, packet)) => {
-                coordinator.handle_typed(now, Input::Message(topic, (*packet).clone()));
+            Delivery::Content(Content::Message(topic, envelope)) => {
+                coordinator.handle(now, Input::Message(topic, (*envelope).clone()));
             }
             Delivery::Content(Content::Frame(words)) => {
                 if let Ok(frame) = Frame::new(&words) {
-                    coordinator.handle_typed(now, Input::Frame(frame));
+                    coordinator.handle(now, Input::Frame(frame));
                 }
             }
             Delivery::CoordinatorDone(of, job, done) if of == start => {
                 self.understood |= done.understood().is_some();
-                coordinator.handle_typed(now, Input::Done(job, *done));
+                coordinator.handle(now, Input::Done(job, *done));
             }
             // The result of a job of an earlier incarnation is dropped.
             Delivery::CoordinatorDone(..) => {}
-            _ => coordinator.handle_typed(now, Input::Timeout),
+            _ => coordinator.handle(now, Input::Timeout),
         }
     }
 
@@ -361,26 +361,24 @@ impl<'a> Testbed<'a> {
         let start = process.revision.incarnation;
         let Some(robot) = &mut process.machine else { return };
         match what {
-            Delivery::Content(Content::Message(topic, packet)) => {
-                let mut packet = (*packet).clone();
-                if let (Some(Bug::GateSkipped), Payload::Directive(_, directive)) =
-                    (self.bug, &mut packet.payload)
-                    && let lamma_protocol::internal::Order::Execute(steps) = &mut directive.order
+            Delivery::Content(Content::Message(topic, envelope)) => {
+                let mut envelope = (*envelope).clone();
+                if let (Some(Bug::GateSkipped), Message::Directive(_, directive)) =
+                    (self.bug, &mut envelope.message)
+                    && let lamma_protocol::message::Order::Execute(steps) = &mut directive.order
                 {
                     steps.iter_mut().for_each(|step| step.gates.clear());
                 }
-                robot.handle_typed(now, Input::Message(topic, packet));
+                robot.handle(now, Input::Message(topic, envelope));
             }
             Delivery::Content(Content::Frame(words)) => {
                 if let Ok(frame) = Frame::new(&words) {
-                    robot.handle_typed(now, Input::Frame(frame));
+                    robot.handle(now, Input::Frame(frame));
                 }
             }
-            Delivery::RobotDone(of, job, done) if of == start => {
-                robot.handle_typed(now, Input::Done(job, done))
-            }
+            Delivery::RobotDone(of, job, done) if of == start => robot.handle(now, Input::Done(job, done)),
             Delivery::RobotDone(..) => {}
-            _ => robot.handle_typed(now, Input::Timeout),
+            _ => robot.handle(now, Input::Timeout),
         }
     }
 

@@ -4,11 +4,13 @@
 
 use std::rc::Rc;
 
-use lamma_coordinator::Work;
-use lamma_protocol::internal::{Cause, Order, Output, Packet, Payload, Refusal, Verdict};
-use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
+use lamma_machine::machine::work::Work;
+use lamma_protocol::message::{Cause, Order, Refusal, Verdict};
+use lamma_protocol::{
+    AgentId, Envelope, Frame, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
+};
 use lamma_robot::RobotJob;
-use lamma_simulator::internal::Simulator;
+use lamma_simulator::Simulator;
 
 use super::{Delivery, Testbed};
 use crate::bugs::Bug;
@@ -122,7 +124,7 @@ impl Testbed<'_> {
         }
     }
 
-    fn say(&mut self, node: Node, topic: Topic, mut message: Payload) {
+    fn say(&mut self, node: Node, topic: Topic, mut message: Message) {
         let revision = match node {
             Node::Supervisor => return,
             Node::Simulator => self.arbiter.next_revision(),
@@ -130,13 +132,13 @@ impl Testbed<'_> {
             Node::Robot(agent) => self.robots[agent.index()].next_revision(),
         };
         let before = match self.newest.get(&topic) {
-            Some(Content::Message(_, packet)) => Some(Rc::clone(packet)),
+            Some(Content::Message(_, envelope)) => Some(Rc::clone(envelope)),
             _ => None,
         };
-        let again = before.is_some_and(|before| before.payload == message);
+        let again = before.is_some_and(|before| before.message == message);
         match (self.bug, &mut message) {
             (Some(Bug::NothingRepeated), _) if again => return,
-            (Some(Bug::OwnWay), Payload::Request(_, request)) => {
+            (Some(Bug::OwnWay), Message::Request(_, request)) => {
                 request.act.args.iter_mut().for_each(|arg| {
                     if arg == "apple" {
                         *arg = "pear".into();
@@ -145,15 +147,15 @@ impl Testbed<'_> {
                     }
                 });
             }
-            (Some(Bug::StepRepeated), Payload::Request(_, request)) if request.step.0 % 2 == 1 => {
+            (Some(Bug::StepRepeated), Message::Request(_, request)) if request.step.0 % 2 == 1 => {
                 let last = self.newest.get(&topic);
-                if let Some(Content::Message(_, packet)) = last
-                    && let Payload::Request(_, last) = &packet.payload
+                if let Some(Content::Message(_, envelope)) = last
+                    && let Message::Request(_, last) = &envelope.message
                 {
                     request.act = last.act.clone();
                 }
             }
-            (Some(Bug::AnswerChanged), Payload::Ack(_, ack)) if again => {
+            (Some(Bug::AnswerChanged), Message::Ack(_, ack)) if again => {
                 if let Verdict::Applied { .. } = ack.verdict {
                     let act = lamma_protocol::Act::new("Go", ["nowhere"]);
                     let refusal =
@@ -161,7 +163,7 @@ impl Testbed<'_> {
                     ack.verdict = Verdict::Refused(refusal);
                 }
             }
-            (Some(Bug::StepsChanged), Payload::Directive(_, directive)) if again => {
+            (Some(Bug::StepsChanged), Message::Directive(_, directive)) if again => {
                 if let Order::Execute(steps) = &mut directive.order {
                     steps.pop();
                 }
@@ -169,13 +171,13 @@ impl Testbed<'_> {
             _ => {}
         }
         match &message {
-            Payload::Request(agent, request) => self.checker.asked(*agent, request),
-            Payload::Directive(agent, directive) => {
+            Message::Request(agent, request) => self.checker.asked(*agent, request),
+            Message::Directive(agent, directive) => {
                 self.checker.directed(*agent, directive);
                 self.schedules.note(*agent, directive);
             }
-            Payload::Ack(agent, ack) => self.checker.answered(*agent, ack),
-            Payload::Control { grant, .. } if self.bug == Some(Bug::GrantNotAwaited) => {
+            Message::Ack(agent, ack) => self.checker.answered(*agent, ack),
+            Message::Control { grant, .. } if self.bug == Some(Bug::GrantNotAwaited) => {
                 self.forge_frame(grant.epoch);
             }
             _ => {}
@@ -212,9 +214,9 @@ impl Testbed<'_> {
         at: Tick,
         topic: Topic,
         revision: Revision,
-        message: Payload,
+        message: Message,
     ) {
-        self.send(from, at, Content::Message(topic, Rc::new(Packet { revision, payload: message })));
+        self.send(from, at, Content::Message(topic, Rc::new(Envelope { revision, message })));
     }
 
     fn send(&mut self, from: Node, sent: Tick, content: Content) {

@@ -1,7 +1,6 @@
 //! The one executor of a written scenario's robots and equipment.
 
-use lamma_protocol::internal::EQUIPMENT;
-use lamma_protocol::{AgentId, Tick};
+use lamma_protocol::{AgentId, EQUIPMENT, Tick};
 use lamma_robot::executor::wire::{Assignment, FromExecutor};
 
 /// What the executor does with a step when its time is over.

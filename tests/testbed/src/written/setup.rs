@@ -4,27 +4,27 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_coordinator::decompose::{Instruction, interpret_in_household};
-use lamma_coordinator::shorten::household_limits;
-use lamma_coordinator::standing::Standing;
-use lamma_coordinator::standing::internal::{
-    IDLE_ROBOT, IdleRule, ReadTurn, Rules, SPOKEN_UNIT, TurnReader, TurnReading, Words, with_rules,
-};
-use lamma_coordinator::{
-    AllocationRule, Coordinator, CoordinatorConfig, Method, Mission, Patience, Team, house,
-};
 use lamma_domains::WorldSetup;
 use lamma_lm::LanguageModel;
 use lamma_lm::world::Vocabulary;
+use lamma_machine::fleet::patience::Patience;
+use lamma_machine::household::decompose::interpret_in_household;
+use lamma_machine::household::team::household_limits;
+use lamma_machine::language::reference::ReadTurn;
+use lamma_machine::language::turn::{TurnReader, TurnReading, Words};
+use lamma_machine::machine::{Coordinator, CoordinatorConfig};
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::TeamAgent;
 use lamma_planner::MakespanLimits;
-use lamma_protocol::internal::{channel_name, is_channel};
-use lamma_protocol::{AgentId, Tick};
-use lamma_simulator::internal::{Site, with_constraints, with_hidden, with_site};
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
-use lamma_world::World;
-use lamma_world::internal::{drain_factor, idle, time_unit};
+use lamma_planning::mission::Mission;
+use lamma_planning::mission::instruction::Instruction;
+use lamma_planning::mission::method::Method;
+use lamma_planning::plan::allocation::AllocationRule;
+use lamma_planning::team::Team;
+use lamma_protocol::{AgentId, Tick, channel_name, is_channel};
+use lamma_simulator::{AgentSpec, Arbiter, Site, WorldConfig, WorldOptions};
+use lamma_standing::{IDLE_ROBOT, IdleRule, Rules, SPOKEN_UNIT, Standing};
+use lamma_world::{World, drain_factor, idle, time_unit};
 
 use crate::sites::load_world;
 
@@ -93,7 +93,7 @@ impl Setup {
 
     pub(super) fn team(&self) -> Team {
         match &self.source {
-            Source::Household(household) => house::team(household),
+            Source::Household(household) => lamma_machine::household::team::team(household),
             Source::World(world) => {
                 let mut task = world.task.clone();
                 if self.execution == Execution::RobotsAndEquipment {
@@ -116,14 +116,13 @@ impl Setup {
         let options = WorldOptions::default()
             .with_executors((0..robot_slots).map(AgentId).filter(|_| executor_for_all));
         let options = match &self.source {
-            Source::Household(_) => options.with_reset_on_return(house::reset_on_return()),
+            Source::Household(_) => {
+                options.with_reset_on_return(lamma_machine::household::team::reset_on_return())
+            }
             Source::World(world) => {
                 let site = Site { agent_types: world.agent_types.clone(), robot_slots, executor_for_all };
-                let options = with_site(options.with_timing(world.timing.clone()), site);
-                with_hidden(
-                    with_constraints(options, world.constraints.formulas.clone()),
-                    world.hidden.clone(),
-                )
+                let options = options.with_timing(world.timing.clone()).with_site(site);
+                options.with_constraints(world.constraints.formulas.clone()).with_hidden(world.hidden.clone())
             }
         };
         let (domain, objects, init, on_lost) = match self.source.clone() {
@@ -162,7 +161,7 @@ impl Setup {
             patience: Patience::default(),
         };
         let mut core = Coordinator::new(config).expect("the team makes sense");
-        let mut rules = Rules { has_dialogue: true, ..Rules::default() };
+        let mut rules = Rules::default();
         if let Source::World(world) = &self.source {
             core = core.with_hidden(world.hidden.clone()).with_timing(world.timing.clone());
             core = core.with_constraints(world.constraints.clone());
@@ -172,7 +171,7 @@ impl Setup {
                 .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
         }
         let team = Standing::resume(core, journal.iter().map(String::as_str), now);
-        with_rules(team.expect("the journal is the team's own"), rules)
+        team.expect("the journal is the team's own").with_rules(rules)
     }
 
     /// Reads an instruction with the built-in model.

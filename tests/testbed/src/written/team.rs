@@ -5,20 +5,19 @@ use std::rc::Rc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_coordinator::standing::internal::{is_long_plan, run_turn_reading, run_without_model};
-use lamma_coordinator::standing::{
-    Answer, MissionStatus, Notice, Objective, Rejection, Request, Standing, StandingDone, StandingJob,
-    Submission, Ticket,
-};
-use lamma_planner::WorldState;
-use lamma_planner::internal::VirtualClock;
-use lamma_protocol::internal::{Entry, Input, Output, Packet};
+use lamma_machine::machine::work::{Done, Work};
+use lamma_planner::{VirtualClock, WorldState};
+use lamma_protocol::record::Entry;
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, JobId, Machine, Node, Revision, Tick};
+use lamma_protocol::{AgentId, Envelope, Input, JobId, Machine, Node, Output, Revision, Tick};
 use lamma_robot::executor::wire::{FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_robot::executor::{LinkedDone, LinkedRobot};
 use lamma_robot::{Bidder, Robot, RobotConfig};
 use lamma_simulator::Arbiter;
+use lamma_standing::{
+    Answer, MissionStatus, Notice, Objective, Rejection, Request, Standing, StandingDone, StandingJob,
+    Submission, Ticket, is_long_plan,
+};
 
 use super::executor::{Conduct, Step};
 use super::setup::{EXPANSIONS, Execution, Setup};
@@ -260,9 +259,7 @@ impl VirtualTeam {
     fn deliver_to_robot(&mut self, agent: AgentId, stimulus: Stimulus) {
         let (node, member) = (Node::Robot(agent), agent.index());
         match stimulus {
-            Stimulus::Robot(job, done) => {
-                self.robots[member].0.handle_typed(self.now, Input::Done(job, done))
-            }
+            Stimulus::Robot(job, done) => self.robots[member].0.handle(self.now, Input::Done(job, done)),
             other => feed(&mut self.robots[member].0, self.now, other),
         }
         for (id, job) in self.drain(node, |team| &mut team.robots[member].0) {
@@ -288,7 +285,7 @@ impl VirtualTeam {
 
     fn deliver_to_coordinator(&mut self, stimulus: Stimulus) {
         match stimulus {
-            Stimulus::Team(job, done) => self.coordinator.handle_typed(self.now, Input::Done(job, *done)),
+            Stimulus::Team(job, done) => self.coordinator.handle(self.now, Input::Done(job, *done)),
             other => feed(&mut self.coordinator, self.now, other),
         }
         for (id, job) in self.drain(Node::Coordinator, |team| &mut team.coordinator) {
@@ -312,12 +309,12 @@ impl VirtualTeam {
         let cancel = &AtomicBool::new(false);
         match job {
             StandingJob::Check(check) => StandingDone::Checked(check.run(cancel)),
-            StandingJob::Core(work) => {
-                let done = run_turn_reading(work, |turn| self.setup.read(turn))
-                    .or_else(|work| run_without_model(*work, cancel));
-                StandingDone::Core(done.expect("a written scenario gives its rules in PDDL"))
+            StandingJob::Core(Work::ReadTurn(turn)) => {
+                StandingDone::Core(Done::TurnRead(self.setup.read(&turn)))
             }
-            StandingJob::Read(..) => unreachable!("the team reads in a dialogue"),
+            StandingJob::Core(work) => {
+                StandingDone::Core(work.run_without_model(cancel).expect("a standing team asks no question"))
+            }
         }
     }
 
@@ -328,13 +325,13 @@ impl VirtualTeam {
         machine: impl Fn(&mut Self) -> &mut M,
     ) -> Vec<(JobId, M::Job)> {
         let mut jobs = Vec::new();
-        while let Some(output) = machine(self).poll_typed() {
+        while let Some(output) = machine(self).poll_output() {
             match output {
                 Output::Persist(record) if node == Node::Coordinator => self.journal.push(record),
-                Output::Publish(topic, payload) => {
+                Output::Publish(topic, message) => {
                     let revision = self.revisions[&node].next();
                     self.revisions.insert(node, revision);
-                    self.broadcast(Content::Message(topic, Rc::new(Packet { revision, payload })));
+                    self.broadcast(Content::Message(topic, Rc::new(Envelope { revision, message })));
                 }
                 Output::PublishFrame(words) => self.broadcast(Content::Frame(words.into())),
                 Output::Spawn(id, job) => jobs.push((id, job)),

@@ -1,7 +1,7 @@
 //! What later missions do with the results of finished ones.
 
-use lamma_testbed::internal::Setup;
-use lamma_testbed::internal::worlds::{assay, lab};
+use lamma_testbed::Setup;
+use lamma_testbed::worlds::{assay, lab};
 
 use crate::operator::Team;
 

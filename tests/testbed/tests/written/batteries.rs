@@ -1,8 +1,8 @@
 //! No healthy robot runs flat.
 
-use lamma_coordinator::standing::{RobotState, State};
-use lamma_testbed::internal::worlds::ColdStore;
-use lamma_testbed::internal::{Conduct, Setup};
+use lamma_standing::{RobotState, State};
+use lamma_testbed::worlds::ColdStore;
+use lamma_testbed::{Conduct, Setup};
 
 use crate::operator::{Team, strings};
 

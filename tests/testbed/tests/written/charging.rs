@@ -1,10 +1,10 @@
 //! Charging as real robots do it: they dock, use charge while they stand, and stop short of full. The operator hears of trouble.
 
-use lamma_coordinator::standing::{AlarmCause, EventKind, Request, RobotState, State};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_robot::executor::wire::FromExecutor;
-use lamma_testbed::internal::{Conduct, Setup};
+use lamma_standing::{AlarmCause, EventKind, Request, RobotState, State};
+use lamma_testbed::{Conduct, Setup};
 
 use crate::operator::Team;
 

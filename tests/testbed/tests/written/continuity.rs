@@ -1,9 +1,9 @@
 //! One robot's trouble delays only that robot: seeded properties of runs whose steps continue through arrivals and faults.
 
 use lamma_protocol::Node;
-use lamma_protocol::internal::Entry;
-use lamma_testbed::internal::{Finished, TimedRun};
+use lamma_protocol::record::Entry;
 use lamma_testbed::rng::Rng;
+use lamma_testbed::{Finished, TimedRun};
 use lamma_tiers::{Tier, in_both_tiers};
 use serde_json::json;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::standing::State;
+use lamma_standing::State;
 
 use crate::map::{Lane, Map, corridor, lane, movement, of_action};
 use crate::operator::{Team, strings};

@@ -5,12 +5,12 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use lamma_coordinator::internal::{
+use lamma_planning::plan::own_methods::{
     AllocatorRequest, Assignment, OpenJob, OwnAllocator, TravelTimes, Withheld,
 };
 use lamma_protocol::Node;
-use lamma_testbed::internal::{Finished, TimedRun};
 use lamma_testbed::rng::Rng;
+use lamma_testbed::{Finished, TimedRun};
 use lamma_tiers::{Tier, in_both_tiers};
 use serde_json::json;
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lamma_coordinator::standing::State;
-use lamma_testbed::internal::worlds::lab;
-use lamma_testbed::internal::{Conduct, Execution, Setup};
+use lamma_standing::State;
+use lamma_testbed::worlds::lab;
+use lamma_testbed::{Conduct, Execution, Setup};
 
 use crate::layouts::{care_home, imported};
 use crate::operator::Team;

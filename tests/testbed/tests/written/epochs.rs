@@ -1,8 +1,8 @@
 //! A new epoch costs only the missions that it is about their jobs and routes. Bids and steps are counted.
 
-use lamma_coordinator::standing::State;
-use lamma_protocol::internal::Entry;
-use lamma_testbed::internal::{Conduct, Execution};
+use lamma_protocol::record::Entry;
+use lamma_standing::State;
+use lamma_testbed::{Conduct, Execution};
 
 use crate::map::{Map, corridor, grid};
 use crate::operator::{Team, strings};

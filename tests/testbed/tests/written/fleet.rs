@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::standing::{Request, State};
-use lamma_protocol::internal::Entry;
-use lamma_testbed::internal::{Conduct, Execution};
+use lamma_protocol::record::Entry;
+use lamma_standing::{Request, State};
+use lamma_testbed::{Conduct, Execution};
 
 use crate::map::{Map, grid, lane, movement, of_action, wrap};
 use crate::operator::strings;

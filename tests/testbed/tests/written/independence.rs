@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use lamma_coordinator::standing::State;
-use lamma_testbed::internal::Conduct::Hangs;
-use lamma_testbed::internal::Setup;
-use lamma_testbed::internal::worlds::{assay, lab};
+use lamma_standing::State;
+use lamma_testbed::Conduct::Hangs;
+use lamma_testbed::Setup;
+use lamma_testbed::worlds::{assay, lab};
 
 use crate::layouts::care_home;
 use crate::operator::Team;

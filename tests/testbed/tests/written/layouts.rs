@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use lamma_coordinator::standing::State;
-use lamma_layout::internal::{Options, import};
-use lamma_testbed::internal::{Conduct, Execution, Setup};
-use lamma_world::World;
-use lamma_world::internal::Disconnected;
+use lamma_layout::{Options, import};
+use lamma_standing::State;
+use lamma_testbed::{Conduct, Execution, Setup};
+use lamma_world::{Disconnected, World};
 
 use crate::map::names;
 use crate::operator::Team;

@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::Applied;
-use lamma_testbed::internal::{Execution, Setup};
+use lamma_protocol::record::{Applied, Entry};
 use lamma_testbed::rng::Rng;
+use lamma_testbed::{Execution, Setup};
 
 use crate::operator::Team;
 use crate::pddl::{Action, action, both_ways, numbered};

@@ -2,10 +2,9 @@
 
 use std::ops::{Deref, DerefMut};
 
-use lamma_coordinator::standing::{Answer, Request, RuleText, State};
-use lamma_protocol::internal::Entry;
-use lamma_protocol::record::Applied;
-use lamma_testbed::internal::{Conduct, Setup, Step, VirtualTeam};
+use lamma_protocol::record::{Applied, Entry};
+use lamma_standing::{Answer, Request, RuleText, State};
+use lamma_testbed::{Conduct, Setup, Step, VirtualTeam};
 
 /// A wait fails after so long without a step.
 const PATIENCE_MS: u64 = 40_000;

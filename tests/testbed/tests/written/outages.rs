@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_coordinator::standing::{Pause, Request, Resume, State};
-use lamma_testbed::internal::Conduct::{Fails, Hangs};
-use lamma_testbed::internal::Setup;
+use lamma_standing::{Pause, Request, Resume, State};
+use lamma_testbed::Conduct::{Fails, Hangs};
+use lamma_testbed::Setup;
 
 use crate::operator::{Team, strings};
 use crate::pddl::{action, both_ways, numbered};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_protocol::record::Applied;
-use lamma_testbed::internal::{Conduct, Execution};
+use lamma_testbed::{Conduct, Execution};
 
 use crate::map::{Lane, Map, grid, handling, lane, movement, names, of_action, wrap};
 use crate::operator::{Team, strings};

@@ -1,8 +1,8 @@
 //! What `status` says of missions and robots that wait.
 
-use lamma_coordinator::standing::{Request, RobotState, RuleText, State};
-use lamma_testbed::internal::worlds::ColdStore;
-use lamma_testbed::internal::{Conduct, Execution, Setup};
+use lamma_standing::{Request, RobotState, RuleText, State};
+use lamma_testbed::worlds::ColdStore;
+use lamma_testbed::{Conduct, Execution, Setup};
 
 use crate::layouts::{care_home, imported};
 use crate::operator::Team;

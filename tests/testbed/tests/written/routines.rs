@@ -1,9 +1,9 @@
 //! Work that is done again, stays and patrols.
 
-use lamma_coordinator::standing::{Objective, Request, RobotState, State, Stay, Submission};
 use lamma_robot::executor::wire::FromExecutor;
-use lamma_testbed::internal::worlds::ColdStore;
-use lamma_testbed::internal::{Conduct, Setup};
+use lamma_standing::{Objective, Request, RobotState, State, Stay, Submission};
+use lamma_testbed::worlds::ColdStore;
+use lamma_testbed::{Conduct, Setup};
 
 use crate::layouts::care_home;
 use crate::operator::Team;

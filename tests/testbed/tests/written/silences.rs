@@ -1,11 +1,11 @@
 //! Seeded properties of outages in logical time, and of faults that steps trigger.
 
-use lamma_protocol::Node;
-use lamma_protocol::internal::{Entry, OutageCause};
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
-use lamma_simulator::internal::{Outage, StepFault, StepMoment, StepTrigger};
-use lamma_testbed::internal::{Finished, TimedRun};
+use lamma_protocol::{Node, OutageCause};
+use lamma_simulator::{Outage, StepFault, StepMoment, StepTrigger};
 use lamma_testbed::rng::Rng;
+use lamma_testbed::{Finished, TimedRun};
 use lamma_tiers::{Tier, in_both_tiers};
 
 use crate::continuity::{STYLES, seeds, steps, steps_of_site, thousandths};

@@ -1,8 +1,8 @@
 //! Constraints that bound a time, among other missions.
 
-use lamma_coordinator::standing::Request;
-use lamma_protocol::internal::Entry;
-use lamma_testbed::internal::{Conduct, Execution};
+use lamma_protocol::record::Entry;
+use lamma_standing::Request;
+use lamma_testbed::{Conduct, Execution};
 
 use crate::map::{Map, corridor, grid, wrap};
 use crate::operator::{Team, strings};

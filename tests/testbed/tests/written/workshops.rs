@@ -6,10 +6,9 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use lamma_coordinator::internal::{AllocatorRequest, Assignment, OwnAllocator, TravelTimes};
-use lamma_simulator::Happening;
-use lamma_simulator::internal::{OneOffFault, SlowSpell};
-use lamma_testbed::internal::TimedRun;
+use lamma_planning::plan::own_methods::{AllocatorRequest, Assignment, OwnAllocator, TravelTimes};
+use lamma_simulator::{Happening, OneOffFault, SlowSpell};
+use lamma_testbed::TimedRun;
 use lamma_testbed::rng::Rng;
 
 const HEAD: &str = "(define (domain shop) (:requirements :typing :durative-actions :numeric-fluents)

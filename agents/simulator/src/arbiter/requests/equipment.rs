@@ -2,8 +2,8 @@
 //! when a step fails, or the epoch changes, during an enclosing step (envelope).
 
 use lamma_pddl::Name;
-use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Request, encloses_steps, is_channel};
+use lamma_protocol::message::Request;
+use lamma_protocol::{AgentId, encloses_steps, is_channel};
 use lamma_structure::actions::needs_no_robot;
 
 use crate::arbiter::Arbiter;

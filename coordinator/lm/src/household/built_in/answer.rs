@@ -9,13 +9,14 @@ use super::reading::{Count, Reading, THRESHOLD, Wish};
 use super::room::{Room, spaced};
 use super::subtasks::{in_short, subtasks};
 use super::text::{listed, shortened};
+use crate::Note;
 use crate::reading::assumption::Assumption;
 use crate::{Answer, Clarification, Decomposition, Request, Subtask};
 
 /// The answer that a reading makes. `notes` are assumptions already made, `called` the robots that are named.
 pub fn answer(
     mut reading: Reading,
-    notes: Vec<String>,
+    notes: Vec<Note>,
     request: &Request,
     called: &[String],
     room: &Room<'_>,
@@ -30,7 +31,7 @@ pub fn answer(
         let mut all = others.iter().map(|other| decomposed(Reading { hint: true, ..other.clone() }));
         best = all.find(|other| !other.subtasks.is_empty()).unwrap_or(best);
     }
-    best.assumptions.extend(gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
+    best.assumptions.extend(gaps.iter().map(|gap| Assumption::LeftOut.note(gap)));
     if !best.subtasks.is_empty() && (best.confidence >= THRESHOLD && gaps.is_empty() || request.assume) {
         return Answer::Understood(best);
     }
@@ -64,7 +65,7 @@ pub fn answer(
 
 fn decomposed(
     mut reading: Reading,
-    notes: Vec<String>,
+    notes: Vec<Note>,
     request: &Request,
     called: &[String],
     room: &Room<'_>,
@@ -80,24 +81,24 @@ fn decomposed(
         let there =
             |robot: &String| request.robots.is_empty() || request.robots.iter().any(|r| r.name == *robot);
         for absent in subtask.robots.iter().filter(|robot| !there(robot)) {
-            assumptions.push(format!(
+            assumptions.push(Note::remark(format!(
                 "there is no {absent} in the team, so any robot may \
                 do \"{}\"",
                 subtask.text
-            ));
+            )));
         }
         subtask.robots.retain(there);
     }
     assumptions.extend(open_choice(&reading, &subtasks, room));
-    assumptions.extend(unseen(&request.instruction).filter(|_| !subtasks.is_empty()));
+    assumptions.extend(unseen(&request.instruction).filter(|_| !subtasks.is_empty()).map(Note::remark));
     if reading.hint && !subtasks.is_empty() {
-        assumptions.push(Assumption::Hint.encode(format!("took it as {}", in_short(&subtasks))));
+        assumptions.push(Assumption::Hint.note(format!("took it as {}", in_short(&subtasks))));
     }
     if !left.is_empty() && !subtasks.is_empty() {
-        assumptions.push(Assumption::Unused.encode(left.join(" and the ")));
+        assumptions.push(Assumption::Unused.note(left.join(" and the ")));
     }
     let confidence = if subtasks.is_empty() { 0.0 } else { reading.confidence() };
-    Decomposition { subtasks, assumptions, confidence, bans: reading.bans }
+    Decomposition { subtasks, assumptions, confidence, bans: reading.bans, ..Decomposition::default() }
 }
 
 /// The note on the colours by which an instruction describes objects.
@@ -119,7 +120,7 @@ fn unseen(said: &str) -> Option<String> {
 }
 
 /// The note on the objects that sub-tasks name, where the instruction would accept others of their type.
-fn open_choice(reading: &Reading, subtasks: &[Subtask], room: &Room<'_>) -> Option<String> {
+fn open_choice(reading: &Reading, subtasks: &[Subtask], room: &Room<'_>) -> Option<Note> {
     let is_open =
         |wish: &&Wish| matches!(wish.count, Count::Some(count) if count < room.all(&wish.kind).len());
     let is_chosen = |name: &&str| {
@@ -131,11 +132,11 @@ fn open_choice(reading: &Reading, subtasks: &[Subtask], room: &Room<'_>) -> Opti
     };
     let objects = subtasks.iter().flat_map(|subtask| &subtask.goal).map(|entry| entry.object.as_str());
     let chosen = Vec::from_iter(BTreeSet::from_iter(objects.filter(is_chosen)));
-    (!chosen.is_empty()).then(|| Assumption::OpenChoice.encode(format!("{} taken", chosen.join(", "))))
+    (!chosen.is_empty()).then(|| Assumption::OpenChoice.note(format!("{} taken", chosen.join(", "))))
 }
 
 /// The note on the places of a reading that `said` does not name: "put it away" would accept others.
-pub fn chosen_places(reading: &Reading, said: &str, room: &Room<'_>) -> Option<String> {
+pub fn chosen_places(reading: &Reading, said: &str, room: &Room<'_>) -> Option<Note> {
     let nouns = nouns(said);
     let is_named = |place: &str| {
         let is_it = |kind: &str| kind.trim_end_matches("Basin") == place.trim_end_matches("Basin");
@@ -149,7 +150,7 @@ pub fn chosen_places(reading: &Reading, said: &str, room: &Room<'_>) -> Option<S
     // What is thrown away has no other place.
     let chosen = BTreeSet::from_iter(places.filter(|place| *place != "GarbageCan" && !is_named(place)));
     (!chosen.is_empty() && !reading.hint)
-        .then(|| Assumption::OpenChoice.encode(format!("{} taken", Vec::from_iter(chosen).join(", "))))
+        .then(|| Assumption::OpenChoice.note(format!("{} taken", Vec::from_iter(chosen).join(", "))))
 }
 
 /// Whether a text has the name of a type in it.

@@ -11,6 +11,7 @@ use super::clauses::{is_remark, segments};
 use super::nouns::nouns;
 use super::reading::Reading;
 use super::text::{blank, has_word};
+use crate::Note;
 use crate::world::built_in::grammar::caveats::{Caveat, caveats};
 use crate::world::built_in::grammar::modifiers::{Modifier, Reach, Said, modifiers};
 use crate::world::words::{Word, words};
@@ -23,7 +24,7 @@ const WISHES: &str = "should must want like expect sure better";
 /// What was found in an instruction.
 #[derive(Default)]
 pub struct Caveats {
-    notes: Vec<String>,
+    notes: Vec<Note>,
     /// Caveats in spite of which the reading may be right, so the question offers it.
     doubts: Vec<String>,
     gaps: Vec<String>,
@@ -60,7 +61,7 @@ impl Caveats {
                 Caveat::Negated => found.gaps.push(quoted("say what is wanted instead")),
                 Caveat::Mentioned => found.gaps.push(quoted("it may be no command")),
                 Caveat::Own => {
-                    found.notes.push(quoted("it asks for nothing"));
+                    found.notes.push(Note::remark(quoted("it asks for nothing")));
                     blank(text, &bytes);
                 }
                 // `audit` handles the other caveats, where the grammar has not.

@@ -49,12 +49,12 @@ impl Clause {
             .filter_map(|piece| if let Piece::Objects(list) = piece { Some(list) } else { None })
     }
 
-    pub fn references(&self) -> impl Iterator<Item = &Reference> {
+    pub(crate) fn references(&self) -> impl Iterator<Item = &Reference> {
         self.lists().flatten()
     }
 
     /// Its words, with `X` for each list of objects.
-    pub fn pattern(&self) -> String {
+    pub(crate) fn pattern(&self) -> String {
         let words =
             self.pieces.iter().map(|piece| if let Piece::Word(word) = piece { word.as_str() } else { "X" });
         self.verb.split_whitespace().chain(words).collect::<Vec<_>>().join(" ")

@@ -9,11 +9,12 @@ use super::reading::{Count, Reading};
 use super::room::Room;
 use super::states::{STATES, holds, states_of};
 use super::text::{blank, listed, words};
+use crate::Note;
 
 /// What was taken out of an instruction.
 #[derive(Default)]
 pub struct Conditions {
-    notes: Vec<String>,
+    notes: Vec<Note>,
     gaps: Vec<String>,
     /// Commands whose condition does not hold.
     pub skipped: Vec<Range<usize>>,
@@ -21,7 +22,7 @@ pub struct Conditions {
 
 impl Conditions {
     /// Blanks the questions, the conditions, and the commands that depend on one that does not hold.
-    pub fn extract(text: &mut String, room: &Room<'_>) -> Self {
+    pub(crate) fn extract(text: &mut String, room: &Room<'_>) -> Self {
         let (mut found, whole, mut start, mut last_held) = (Self::default(), text.clone(), 0, None);
         for sentence in whole.split_inclusive(['.', '!', '?', ';', '\n']) {
             let span = start..start + sentence.len();
@@ -114,7 +115,8 @@ impl Conditions {
         if !refers {
             blank(text, &(span.start..span.start + quoted.len()));
         }
-        self.notes.push(format!("\"{quoted}\": that is {} now", if value { "so" } else { "not so" }));
+        self.notes
+            .push(Note::remark(format!("\"{quoted}\": that is {} now", if value { "so" } else { "not so" })));
         self.skipped.extend((!applies).then_some(if refers { span.start..scope.end } else { scope }));
         Some(applies)
     }
@@ -134,7 +136,10 @@ impl Conditions {
             }
         }
         if reading.wishes.is_empty() && !self.skipped.is_empty() {
-            self.gaps.push(format!("the instruction ({})", self.notes.join("; ")));
+            self.gaps.push(format!(
+                "the instruction ({})",
+                Vec::from_iter(self.notes.iter().map(Note::to_string)).join("; ")
+            ));
         }
         reading.notes.append(&mut self.notes);
         reading.gaps.append(&mut self.gaps);

@@ -1,6 +1,8 @@
 //! An instrument that is named ("in the microwave", "with the butter knife") or implied ("fry") is enforced by forbidding
 //! its alternatives, as far as no other part of the instruction may need them.
 
+use crate::Instrument;
+use crate::Note;
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 
 use super::nouns::nouns;
@@ -107,19 +109,6 @@ fn is_free(wish: &Wish, class: &[&str], room: &Room<'_>) -> bool {
     choices(wish).any(|own| own == class) && !is_bound
 }
 
-/// An instrument, and the prohibitions that leave an object no other.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Instrument {
-    /// The type of the object that it works on.
-    object: String,
-    /// Its own type.
-    tool: String,
-    /// The prohibitions that enforce it, and that the instruction does not state itself.
-    pub bans: Vec<Ban>,
-    /// What they leave open, because another part of the instruction needs it.
-    notes: Vec<String>,
-}
-
 impl Instrument {
     /// "the microwave"
     pub fn in_words(&self) -> String {
@@ -222,11 +211,11 @@ fn restricted(wish: &Wish, tool: &str, class: &[&str], wishes: &[Wish], room: &R
                 ban("SwitchOn", switch_of(other), None);
             }
             (true, true) if same().any(|it| needs(it, other, room)) => {
-                notes.push(format!(
+                notes.push(Note::remark(format!(
                     "{} may also be heated by the {other}, since \
                      the task requires both",
                     wish.kind
-                ));
+                )));
             }
             (true, true) => {
                 // Something else needs it, so only this object is kept off it and out of its cookware.
@@ -238,21 +227,21 @@ fn restricted(wish: &Wish, tool: &str, class: &[&str], wishes: &[Wish], room: &R
                 }
             }
             (false, false) => ban("PickupObject", other, None),
-            (false, true) => notes.push(format!(
+            (false, true) => notes.push(Note::remark(format!(
                 "either knife may be used to slice {}, since \
                      the task needs both knives",
                 wish.kind
-            )),
+            ))),
         }
     }
     let other_cookware = COOKWARE.iter().filter(|other| COOKWARE.contains(&tool) && **other != tool);
     for &other in other_cookware.filter(|other| room.accepts(other, &wish.kind)) {
         if is_goal(other) || same().any(|it| tools(it, room).any(|tool| tool == other)) {
-            notes.push(format!(
+            notes.push(Note::remark(format!(
                 "{} may also be heated in the {other}, since \
                      the task requires both",
                 wish.kind
-            ));
+            )));
         } else {
             ban("PutObject", other, Some(&wish.kind));
         }

@@ -22,7 +22,6 @@ mod counts;
 mod coverage;
 pub(crate) mod descriptions;
 pub(crate) mod drinks;
-mod gloss;
 pub(crate) mod idioms;
 mod instances;
 pub(crate) mod instruments;
@@ -46,18 +45,19 @@ pub(crate) mod text;
 mod unrequested;
 mod windows;
 
+use crate::Note;
+use crate::Provenance;
+use crate::Restrictions;
 use std::cell::LazyCell;
-use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
+use crate::household::HouseholdRequest;
 use crate::text::language;
-use crate::world::WorldRequest;
-use crate::world::dialogue::{Ranked, reader};
+use crate::world::dialogue::reader;
+use crate::world::{Interpretation, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Request};
 use common_sense::with_common_sense;
-pub use gloss::{Clues, Gloss, LooseNoun};
 use lamma_network::tokens::is_invisible;
 use lamma_network::weights::Weights;
 use lexicon::Lexicon;
@@ -136,26 +136,6 @@ impl Offline {
         Ok(Self { network: Network::get()?, lexicon: Lexicon::default() })
     }
 
-    /// With the words of a folder's files besides.
-    pub fn from_folder(folder: &Path) -> Result<Self, LmError> {
-        let mut offline = Self::new()?;
-        let cannot = |path: &Path, error| {
-            LmError::Configuration(format!("cannot read the lexicon {}: {error}", path.display()))
-        };
-        let mut files: Vec<_> = std::fs::read_dir(folder)
-            .and_then(|entries| {
-                entries.map(|entry| entry.map(|entry| entry.path())).collect::<Result<_, _>>()
-            })
-            .map_err(|error| cannot(folder, error))?;
-        files.retain(|file| file.extension().is_some_and(|ending| ending == "toml"));
-        files.sort();
-        for file in files {
-            let text = std::fs::read_to_string(&file).map_err(|error| cannot(&file, error))?;
-            offline.extend(&file.display().to_string(), &text)?;
-        }
-        Ok(offline)
-    }
-
     /// Adds a user's lexicon: the text of a TOML file, and its name for messages.
     pub fn extend(&mut self, name: &str, text: &str) -> Result<(), LmError> {
         self.lexicon.extend(name, text)
@@ -163,53 +143,39 @@ impl Offline {
 
     /// What it makes of an instruction.
     pub fn read(&self, request: &Request) -> Answer {
-        let (mut answer, supplement) = self.answer(request, Implications::Added);
-        let readings = match &mut answer {
-            Answer::Understood(reading) => std::slice::from_mut(reading),
-            Answer::Clarify(question) => &mut question.readings[..],
-        };
-        for reading in readings {
-            *reading = with_common_sense(request, &supplement, reading).0;
+        let mut answer = self.answer(request, Implications::Added);
+        for reading in answer.readings_mut() {
+            *reading = with_common_sense(request, reading).0;
         }
         answer
     }
 
     /// The same with only what the words state, which is all that a chat model's reading is held to.
     pub(crate) fn read_as_stated(&self, request: &Request) -> Answer {
-        self.answer(request, Implications::Omitted).0
+        self.answer(request, Implications::Omitted)
     }
 
     /// The answer for the coordinator, which applies common sense itself.
-    pub(crate) fn read_with_supplement(&self, asked: &HouseholdRequest<'_>) -> HouseholdAnswer {
-        let (answer, Supplement { instruments, is_inferred, is_defined, is_parsed, wording, .. }) =
-            self.answer(asked.request, Implications::Added);
-        (
-            answer,
-            Supplement {
-                instruments,
-                is_inferred,
-                is_defined,
-                is_parsed,
-                wording,
-                ..Supplement::of(asked.constraints)
-            },
-        )
+    pub(crate) fn read_with_restrictions(&self, asked: &HouseholdRequest<'_>) -> Answer {
+        let mut answer = self.answer(asked.request, Implications::Added);
+        for reading in answer.readings_mut() {
+            let instruments = std::mem::take(&mut reading.restrictions.instruments);
+            reading.restrictions = Restrictions { instruments, ..Restrictions::of(asked.constraints) };
+        }
+        answer
     }
 
-    fn answer(&self, request: &Request, implications: Implications) -> HouseholdAnswer {
+    fn answer(&self, request: &Request, implications: Implications) -> Answer {
         if request.instruction.contains(is_invisible) {
             let instruction = request.instruction.replace(is_invisible, "");
             return self.answer(&Request { instruction, ..request.clone() }, implications);
         }
         let said = request.instruction.as_str();
         if let Some(refusal) = crate::reading::answer::too_long(said) {
-            return (Answer::Clarify(refusal), Supplement::default());
+            return Answer::Clarify(refusal);
         }
         if let Some(language) = language::foreign(said) {
-            return (
-                Answer::Clarify(language::ask_for_english(language, &text::shortened(said))),
-                Supplement::default(),
-            );
+            return Answer::Clarify(language::ask_for_english(language, &text::shortened(said)));
         }
         let room = Room::of(request);
         let (mut instruction, slips) = self.reworded(request, &room);
@@ -229,22 +195,28 @@ impl Offline {
         if implications == Implications::Added {
             add_implications(&mut reading, &requests, &room);
         }
-        let supplement = Supplement {
-            instruments: instruments::enforced(&reading, &room),
+        let instruments = instruments::enforced(&reading, &room);
+        let provenance = Provenance {
             is_inferred: audit::is_inferred(&reading, &asked.text, &room),
             is_defined: reading.defined,
             is_parsed: reading.plain || reading.parsed,
             wording: Some(self.lexicon.reworded(&requests, &room).0.text),
-            ..Supplement::default()
+            ..Provenance::default()
         };
         let notes =
             [slips, std::mem::take(&mut reading.notes), constraints.notes, constraints.guesses].concat();
-        (answer::answer(reading, notes, request, &names, &room), supplement)
+        let mut answer = answer::answer(reading, notes, request, &names, &room);
+        for reading in answer.readings_mut() {
+            reading.restrictions.instruments.clone_from(&instruments);
+            reading.provenance = provenance.clone();
+        }
+        answer
     }
 
     /// The instruction with its names corrected, its set phrases put plainly and its descriptions resolved, and a note for each change.
-    fn reworded(&self, request: &Request, room: &Room<'_>) -> (String, Vec<String>) {
+    fn reworded(&self, request: &Request, room: &Room<'_>) -> (String, Vec<Note>) {
         let (text, slips) = spelling::corrected(&request.instruction, room);
+        let slips = Vec::from_iter(slips.into_iter().map(Note::remark));
         // The user's own words go before ours.
         if !self.lexicon.reworded(&text, room).1.is_empty() || self.situations(&text, room).is_some() {
             return (text, slips);
@@ -254,7 +226,7 @@ impl Offline {
             LazyCell::new(|| Constraints::of(&Request { instruction: text.clone(), ..request.clone() }));
         let is_known = |words: &str| grammar.is_complete() || !grammar.rest.text.contains(words);
         let (named, described) = descriptions::resolved(&text, room, &is_known);
-        (named, [slips, idioms, described].concat())
+        (named, [slips, idioms.into_iter().map(Note::remark).collect(), described].concat())
     }
 
     /// The grammar's reading or the network's, and the robots that it counts.
@@ -313,7 +285,7 @@ impl Offline {
         }
         reading.wishes.iter_mut().flat_map(|wish| &mut wish.said).for_each(|at| *at = original(*at));
         audit::reports(&mut reading, &constraints.reports, instruction);
-        reading.notes.splice(0..0, notes);
+        reading.notes.splice(0..0, notes.into_iter().map(Note::remark));
         (reading, names)
     }
 
@@ -328,24 +300,12 @@ impl Offline {
         unrequested::checked(reading, &spans, excerpt, read)
     }
 
-    /// The object types and properties that the words of a text may stand for.
-    #[deprecated(note = "this dictionary lookup does not determine what is understood; use `Offline::read`")]
-    pub fn gloss(&self, instruction: &str) -> Gloss {
-        gloss::gloss(&self.lexicon.reworded(instruction, &Room::new(&[])).0.text)
-    }
-
-    /// The nouns of an instruction that may mean several types of the scene.
-    #[deprecated(note = "this dictionary lookup does not determine what is understood; use `Offline::read`")]
-    pub fn loose_nouns(&self, request: &Request) -> Vec<LooseNoun> {
-        gloss::loose_nouns(&request.instruction, &Room::new(&request.objects))
-    }
-
     /// What a situation of the user's own asks for, if the words fit one.
     fn situations(&self, text: &str, room: &Room<'_>) -> Option<Reading> {
         let mut fitting =
             self.lexicon.situations.iter().map(|situation| (situation, situation.wishes(text, room)));
         let (situation, wishes) = fitting.find(|(_, wishes)| !wishes.is_empty())?;
-        let notes = vec![format!("took it as \"{}\"", situation.name)];
+        let notes = vec![Note::remark(format!("took it as \"{}\"", situation.name))];
         Some(Reading { wishes, notes, defined: true, ..Reading::default() })
     }
 
@@ -381,26 +341,15 @@ impl LanguageModel for Offline {
         "offline".to_owned()
     }
 
-    fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
+    fn decompose(&mut self, asked: &HouseholdRequest<'_>, cancel: &AtomicBool) -> Result<Answer, LmError> {
         if cancel.load(Ordering::Relaxed) {
             return Err(LmError::Cancelled);
         }
-        Ok(self.read(request))
+        Ok(self.read_with_restrictions(asked))
     }
 
-    fn read_household(
-        &mut self,
-        asked: &HouseholdRequest<'_>,
-        cancel: &AtomicBool,
-    ) -> Result<HouseholdAnswer, LmError> {
-        if cancel.load(Ordering::Relaxed) {
-            return Err(LmError::Cancelled);
-        }
-        Ok(self.read_with_supplement(asked))
-    }
-
-    fn rank(&mut self, request: &WorldRequest<'_>, _: &AtomicBool) -> Result<Ranked, LmError> {
-        Ok(reader::rank(request))
+    fn interpret(&mut self, request: &WorldRequest<'_>, _: &AtomicBool) -> Result<Interpretation, LmError> {
+        Ok(reader::interpret(request))
     }
 }
 

@@ -61,7 +61,7 @@ impl Noun {
     }
 
     /// Its words in the text, without the numbers.
-    pub fn unnumbered<'t>(&self, text: &'t str) -> &'t str {
+    pub(crate) fn unnumbered<'t>(&self, text: &'t str) -> &'t str {
         let said = &text[self.span.clone()];
         let is_label = |&(from, to): &(usize, usize)| {
             let word = said[from..to].to_lowercase();

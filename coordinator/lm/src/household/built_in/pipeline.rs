@@ -15,6 +15,7 @@ use super::states::REACHED;
 use super::tagger::Tag;
 use super::text::{blank, listed, words};
 use super::{coverage, instances, instruments, lost_steps};
+use crate::Note;
 
 pub struct Pipeline<'a> {
     pub room: &'a Room<'a>,
@@ -37,7 +38,7 @@ impl Pipeline<'_> {
             .iter()
             .for_each(|span| skipped.replace_range(span.clone(), &original[span.clone()]));
         conditions.report(&mut reading, self.goals(&skipped), self.room);
-        reading.notes.extend(landmarks);
+        reading.notes.extend(landmarks.into_iter().map(Note::remark));
         reading
     }
 
@@ -60,7 +61,7 @@ impl Pipeline<'_> {
     }
 
     /// The reading of a text that has only plain commands.
-    pub fn plain(&self, text: &str) -> Option<Reading> {
+    pub(crate) fn plain(&self, text: &str) -> Option<Reading> {
         let stage = |clause: &Clause| {
             Some(Stage { reading: self.command(clause)?, then: clause.then, after: Vec::new() })
         };
@@ -88,7 +89,10 @@ impl Pipeline<'_> {
         (is_means && !refers && clauses(purpose).len() == 1 && self.plain(purpose).is_none()).then(|| {
             let text = format!("{}{means}", " ".repeat(start));
             let mut reading = self.plain(&text).unwrap_or_else(|| self.checked(text));
-            reading.notes.push(format!("\"{}\" is treated as a purpose, not as a command", purpose.trim()));
+            reading.notes.push(Note::remark(format!(
+                "\"{}\" is treated as a purpose, not as a command",
+                purpose.trim()
+            )));
             reading
         })
     }

@@ -6,6 +6,7 @@ use std::ops::Range;
 use super::room::Room;
 use super::states::{Label, States};
 use crate::Ban;
+use crate::Note;
 use lamma_network::algebra::{exp, sigmoid};
 use lamma_network::network::Scores;
 
@@ -97,7 +98,7 @@ impl Wish {
     }
 
     /// Whether its object has to be lifted.
-    pub fn is_carried(&self) -> bool {
+    pub(crate) fn is_carried(&self) -> bool {
         let lifts = |property: &&str| self.states.contains_key(*property);
         self.place.is_some() || ["isPickedUp", "isCooked", "temperature"].iter().any(lifts)
     }
@@ -130,7 +131,7 @@ pub struct Reading {
     /// It is a situation of the user's lexicon.
     pub defined: bool,
     /// What was taken for granted.
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
     /// Parts of the text that led to nothing, each with the reason.
     pub gaps: Vec<String>,
     /// What else it may be, the likeliest first.
@@ -328,17 +329,17 @@ fn best(scores: &Scores, kinds: &[&str], labels: &[Option<Label>], room: &Room<'
 impl Reading {
     /// How likely it is to be meant, from how likely its choices are. Fitted on `listeners.txt`: of what is answered at
     /// [`THRESHOLD`], one in ten is wrong, and asking more often would cost more right answers than wrong ones.
-    pub fn confidence(&self) -> f64 {
+    pub(crate) fn confidence(&self) -> f64 {
         f64::from(sigmoid(2.5 * self.sure + 3.15))
     }
 
     /// Whether it can be acted on without a question.
-    pub fn is_clear(&self) -> bool {
+    pub(crate) fn is_clear(&self) -> bool {
         !self.wishes.is_empty() && self.gaps.is_empty() && self.confidence() >= THRESHOLD
     }
 
     /// Carries the order over after wishes were split or removed. `origins` has each wish's former index, ascending.
-    pub fn renumber(&mut self, origins: &[usize]) {
+    pub(crate) fn renumber(&mut self, origins: &[usize]) {
         let now =
             |old: usize| origins.partition_point(|at| *at < old)..origins.partition_point(|at| *at <= old);
         let mut order: BTreeSet<(usize, usize)> = self.order.drain(..).collect();

@@ -35,7 +35,7 @@ impl<'a> Room<'a> {
     }
 
     /// Whether something may keep the team from working on an object, so that another of its type is the better choice.
-    pub fn is_obstructed(&self, object: &ObjectView, is_carried: bool, bans: &[Ban]) -> bool {
+    pub(crate) fn is_obstructed(&self, object: &ObjectView, is_carried: bool, bans: &[Ban]) -> bool {
         let has = |robot: &RobotView, skill: &str| robot.skills.iter().any(|known| known == skill);
         let is_so = |object: &ObjectView, state: &str| object.states.iter().any(|known| known == state);
         let stays_shut = |place: &&ObjectView| {
@@ -54,7 +54,7 @@ impl<'a> Room<'a> {
     }
 
     /// Whether some robot has a skill.
-    pub fn has_skill(&self, skill: &str) -> bool {
+    pub(crate) fn has_skill(&self, skill: &str) -> bool {
         self.team.iter().flat_map(|robot| &robot.skills).any(|known| known == skill)
     }
 
@@ -76,12 +76,12 @@ impl<'a> Room<'a> {
     }
 
     /// Says that there are fewer objects of a type than are wanted.
-    pub fn shortage(&self, kind: &str, wanted: usize) -> String {
+    pub(crate) fn shortage(&self, kind: &str, wanted: usize) -> String {
         format!("{}: {} found here, but {wanted} requested", spaced(kind), self.all(kind).len())
     }
 
     /// The type of an object; a type's own name.
-    pub fn kind_of<'n>(&'n self, name: &'n str) -> &'n str {
+    pub(crate) fn kind_of<'n>(&'n self, name: &'n str) -> &'n str {
         self.all(name).first().map_or(name, |object| &object.kind)
     }
 
@@ -96,12 +96,12 @@ impl<'a> Room<'a> {
     }
 
     /// Whether a thing of a type affords something.
-    pub fn affords(&self, kind: &str, affordance: &str) -> bool {
+    pub(crate) fn affords(&self, kind: &str, affordance: &str) -> bool {
         self.all(kind).iter().any(|object| object.affordances.iter().any(|known| known == affordance))
     }
 
     /// Whether an object lies right in or on one of a type.
-    pub fn lies_in(&self, object: &ObjectView, kind: &str) -> bool {
+    pub(crate) fn lies_in(&self, object: &ObjectView, kind: &str) -> bool {
         let parent = object.parents.first();
         parent.is_some_and(|parent| self.all(kind).iter().any(|place| place.name == *parent))
     }

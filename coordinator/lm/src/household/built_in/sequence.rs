@@ -146,9 +146,9 @@ fn choose_instances(reading: &mut Reading, room: &Room<'_>) {
         origins.resize(reading.wishes.len(), at);
     }
     if !open_choices.is_empty() {
-        reading.notes.push(
-            Assumption::OpenChoice.encode(format!("{} taken", Vec::from_iter(open_choices).join(", "))),
-        );
+        reading
+            .notes
+            .push(Assumption::OpenChoice.note(format!("{} taken", Vec::from_iter(open_choices).join(", "))));
     }
     reading.renumber(&origins);
 }

@@ -54,7 +54,7 @@ const HOMES: [&str; 6] = ["Drawer", "Cabinet", "Shelf", "Fridge", "CounterTop", 
 
 impl Situation {
     /// What is wanted if these are the words; nothing if they are others, or the room has nothing for it.
-    pub fn wishes(&self, text: &str, room: &Room<'_>) -> Vec<Wish> {
+    pub(crate) fn wishes(&self, text: &str, room: &Room<'_>) -> Vec<Wish> {
         let said: Vec<String> = words(text).into_iter().map(|(from, to)| squash(&text[from..to])).collect();
         let says = |word: &str| said.iter().any(|said| said == word || stems(said).any(|stem| stem == word));
         let fits = |pattern: &String| {

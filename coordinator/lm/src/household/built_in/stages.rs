@@ -147,7 +147,7 @@ fn choose_object(reading: &mut Reading, at: usize, room: &Room<'_>) {
     for place in reading.wishes.iter_mut().flat_map(|wish| &mut wish.place).filter(|place| **place == kind) {
         place.clone_from(&chosen);
     }
-    reading.notes.push(Assumption::OpenChoice.encode(format!("{chosen} taken")));
+    reading.notes.push(Assumption::OpenChoice.note(format!("{chosen} taken")));
 }
 
 /// Puts stages in the place of a wish. What waited for the wish waits for the last of them.

@@ -90,7 +90,7 @@ pub const FORBIDDEN: [(&str, &[&str]); 11] = [
 
 impl Label {
     /// From its name in the network's file; none for a name that this program does not know.
-    pub fn parse(name: &str) -> Option<Self> {
+    pub(crate) fn parse(name: &str) -> Option<Self> {
         if let Some(verb) = name.strip_prefix("never ") {
             return FORBIDDEN
                 .iter()
@@ -109,7 +109,7 @@ impl Label {
     }
 
     /// Labels of one group exclude each other.
-    pub fn group(&self) -> (u8, &'static str) {
+    pub(crate) fn group(&self) -> (u8, &'static str) {
         match self {
             Label::State(property, _) => (0, property),
             Label::First(property, _) => (1, property),

@@ -41,7 +41,7 @@ impl Tagger {
         Ok(Self { layers, usage: file.0.as_chunks().0 })
     }
 
-    pub fn tags(&self, text: &str, weights: &Weights) -> Vec<Tag> {
+    pub(crate) fn tags(&self, text: &str, weights: &Weights) -> Vec<Tag> {
         let relu = |x: Vec<f32>| x.into_iter().map(|x| x.max(0.0)).collect::<Vec<_>>();
         let ([project, convolve, classify], mut tags) = (&self.layers, Vec::new());
         for part in windows(text, &weights.vocabulary).into_iter().map(|window| window.letters) {

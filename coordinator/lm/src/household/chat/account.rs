@@ -8,7 +8,6 @@ use lamma_pddl::Name;
 use super::facts::Facts;
 use super::goals::kind;
 use crate::Decomposition;
-use crate::household::Supplement;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::in_words;
 use crate::world::completeness::{Account, Role};
@@ -53,30 +52,25 @@ pub fn of_goals(reading: &Decomposition, room: &Room<'_>) -> Account {
     account
 }
 
-/// A chat model's whole answer, with what the grammar has added to its supplement. The instruction names `said`.
-pub fn of_answer(
-    reading: &Decomposition,
-    facts: &Facts,
-    supplement: &Supplement,
-    said: &BTreeSet<Name>,
-    room: &Room<'_>,
-) -> Account {
+/// A chat model's whole answer, with what the grammar has added to its restrictions. The instruction names `said`.
+pub fn of_answer(reading: &Decomposition, facts: &Facts, said: &BTreeSet<Name>, room: &Room<'_>) -> Account {
     let mut account = of_goals(reading, room);
     let kind = |name: &String| kind(name, room);
     account.used.extend(facts.instruments.iter().map(kind));
     for (names, source) in &facts.restrictions {
         account.add(Role::Restriction, names.iter().map(kind), source);
     }
-    for steps in supplement.deadline.iter().chain(supplement.deadlines.values()) {
+    for steps in reading.restrictions.deadline.iter().chain(reading.restrictions.deadlines.values()) {
         account.add(Role::Limit, [Name::new(steps.to_string())], "");
     }
     // One prohibition of the grammar's has an entry for each of its skills and objects.
     let mut added = BTreeSet::new();
-    for prohibition in &supplement.prohibitions[facts.prohibitions.len()..] {
+    for prohibition in &reading.restrictions.prohibitions[facts.prohibitions.len()..] {
         added
             .insert(said & &prohibition.args.iter().flatten().chain(&prohibition.robots).map(kind).collect());
     }
-    let avoided = BTreeSet::from_iter(supplement.avoided[facts.avoided.len()..].iter().map(|it| kind(&it.1)));
+    let avoided =
+        BTreeSet::from_iter(reading.restrictions.avoided[facts.avoided.len()..].iter().map(|it| kind(&it.1)));
     if !avoided.is_empty() {
         // "Don't heat anything" does not use what it covers.
         added.insert(if avoided.is_subset(said) { avoided } else { BTreeSet::new() });

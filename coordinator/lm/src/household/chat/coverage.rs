@@ -10,7 +10,6 @@ use super::account;
 use super::facts::Facts;
 use super::goals::kind;
 use super::requested::is_plain_text;
-use crate::household::Supplement;
 use crate::household::built_in::clauses::{is_remark, segments};
 use crate::household::built_in::nouns::{Noun, nouns};
 use crate::household::built_in::robots::named_robots;
@@ -20,12 +19,11 @@ use crate::world::completeness::{negations, not_used};
 use crate::{Answer, Decomposition, Offline, Request};
 
 /// What an answer leaves out, each as a sentence. `reading` is what its `facts` come to. This fills in what the
-/// supplement shows as unused. If the model `is_scored`, only the words decide what needs no goal, and not the built-in model.
+/// reading shows as unused. If the model `is_scored`, only the words decide what needs no goal, and not the built-in model.
 pub fn omissions(
     request: &Request,
-    reading: &Decomposition,
+    reading: &mut Decomposition,
     facts: &Facts,
-    supplement: &mut Supplement,
     is_scored: bool,
 ) -> Vec<String> {
     let (text, room) = (request.instruction.as_str(), &Room::new(&request.objects));
@@ -39,8 +37,8 @@ pub fn omissions(
         let mut all = things.chain(request.robots.iter().map(|robot| &robot.name));
         all.find(|name| same(name, entry)).map(|name| kind(name, room))
     };
-    let mut account = account::of_answer(reading, facts, supplement, &named(text), room);
-    supplement.unused = account.list(&facts.unused, text, &object, &named);
+    let mut account = account::of_answer(reading, facts, &named(text), room);
+    reading.provenance.unused = account.list(&facts.unused, text, &object, &named);
 
     let built_in = LazyCell::new(|| if is_scored { None } else { built_in_types(request, room) });
     let mut found = Vec::new();

@@ -2,8 +2,7 @@
 //!
 //! For each numbered *part* of the instruction, the model lists *facts*: short goals, or flat JSON objects such as
 //! `{"never": "open", "object": "Fridge"}`, not PDDL facts. They are checked against the scene (the *room*) and
-//! become *wishes* (wanted places and states of objects), prohibitions and deadlines. Older formats are read
-//! only to replay cassettes.
+//! become *wishes* (wanted places and states of objects), prohibitions and deadlines.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +12,9 @@ use serde_json::Value;
 
 use super::parts::Part;
 use super::prohibitions::{self, ANYTHING, Never};
-use super::{goals, legacy, repairs, requested};
-use crate::Request;
+use super::{goals, repairs, requested};
+use crate::Note;
 use crate::household::built_in::commands::for_each_visitor;
-use crate::household::built_in::parsed::Prohibition;
 use crate::household::built_in::reading::{Count, Reading, Wish};
 use crate::household::built_in::room::{Room, spaced};
 use crate::household::built_in::sequence::{Stage, join};
@@ -24,10 +22,10 @@ use crate::household::built_in::states::{FURTHER_STATES, STATES, States, states_
 use crate::household::built_in::{amounts, instruments};
 use crate::household::decode::{MOST_SUBTASKS, nearest, spelt};
 use crate::prompting::checks::Check;
-use crate::prompting::format::Format;
 use crate::text::quotations::is_sequel;
 use crate::world::completeness::negations;
 use crate::world::dialogue::answers::split;
+use crate::{Prohibition, Request};
 
 /// The largest count that is read.
 const MOST: usize = 1000;
@@ -83,31 +81,25 @@ pub fn question(body: &str) -> Option<String> {
 type ByPart = BTreeMap<String, Vec<Fact>>;
 
 /// The facts of each part, and `unused`.
-fn parse(body: &str, format: Format, room: &Room<'_>) -> Result<(ByPart, Vec<String>), String> {
-    if format >= Format::V5 {
-        let mut answer: serde_json::Map<String, Value> =
-            serde_json::from_str(body).map_err(|it| it.to_string())?;
-        let unused =
-            serde_json::from_value::<Option<Vec<String>>>(answer.remove("unused").unwrap_or_default());
-        let unused = unused.map_err(|error| format!("unused: {error}"))?.unwrap_or_default();
-        let lists = answer.values_mut().filter_map(Value::as_array_mut).filter(|_| format >= Format::V7);
-        for facts in lists {
-            if facts.len() > MOST_SUBTASKS {
-                return Err(format!("too many facts: the limit is {MOST_SUBTASKS}"));
-            }
-            let expanded: Result<Vec<_>, _> = facts.iter().map(|fact| goals::expanded(fact, room)).collect();
-            *facts = repairs::distinct(&expanded?, room);
+fn parse(body: &str, room: &Room<'_>) -> Result<(ByPart, Vec<String>), String> {
+    let mut answer: serde_json::Map<String, Value> =
+        serde_json::from_str(body).map_err(|it| it.to_string())?;
+    let unused = serde_json::from_value::<Option<Vec<String>>>(answer.remove("unused").unwrap_or_default());
+    let unused = unused.map_err(|error| format!("unused: {error}"))?.unwrap_or_default();
+    for facts in answer.values_mut().filter_map(Value::as_array_mut) {
+        if facts.len() > MOST_SUBTASKS {
+            return Err(format!("too many facts: the limit is {MOST_SUBTASKS}"));
         }
-        return Ok((serde_json::from_value(answer.into()).map_err(|it| it.to_string())?, unused));
+        let expanded: Result<Vec<_>, _> = facts.iter().map(|fact| goals::expanded(fact, room)).collect();
+        *facts = repairs::distinct(&expanded?, room);
     }
-    Ok((serde_json::from_str(body).map_err(|error| error.to_string())?, Vec::new()))
+    Ok((serde_json::from_value(answer.into()).map_err(|it| it.to_string())?, unused))
 }
 
-/// What the facts of all parts come to, or everything that is wrong with them. In version 3 they are merged by type, as
-/// the later requests in its cassettes expect.
-pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Result<Facts, Vec<String>> {
-    let (room, v3) = (Room::of(request), format == Format::V3);
-    let (facts, unused) = parse(body, format, &room).map_err(|why| vec![wrong_format(why)])?;
+/// What the facts of all parts come to, or everything that is wrong with them.
+pub fn read(body: &str, parts: &[Part], request: &Request) -> Result<Facts, Vec<String>> {
+    let room = Room::of(request);
+    let (facts, unused) = parse(body, &room).map_err(|why| vec![wrong_format(why)])?;
     if facts.values().flatten().count() > MOST_SUBTASKS {
         return Err(vec![format!("too many facts: the limit is {MOST_SUBTASKS}")]);
     }
@@ -120,11 +112,11 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
     for (number, part) in (1..).zip(parts) {
         let mut own = Facts::default();
         match facts.get(&number.to_string()).map(Vec::as_slice) {
-            Some([]) if !v3 => own.reading.notes.push(format!("\"{}\" asks for nothing", part.text)),
-            None | Some([]) => errors.push(format!("\"{number}\": the answer has no facts for this part")),
+            Some([]) => own.reading.notes.push(Note::remark(format!("\"{}\" asks for nothing", part.text))),
+            None => errors.push(format!("\"{number}\": the answer has no facts for this part")),
             Some(said) => {
                 let failures =
-                    said.iter().filter_map(|fact| fact.add_to(&mut own, part, request, &room, format).err());
+                    said.iter().filter_map(|fact| fact.add_to(&mut own, part, request, &room).err());
                 errors.extend(failures.map(|why| format!("\"{number}\": {why}")));
             }
         }
@@ -134,29 +126,23 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
         if reading.wishes.is_empty() {
             all.deadline = all.deadline.into_iter().chain(deadline).min();
         }
-        match format {
-            Format::V7 | Format::Current => {
-                let goals = Check::Unrequested
-                    .run(|| requested::unrequested(&reading.wishes, &part.text, &request.instruction, &room));
-                all.unrequested.extend(goals.into_iter().map(|goal| (part.text.clone(), goal)));
-            }
-            Format::V3 => {}
-            _ => legacy::limit_counts(&mut reading, &room),
-        }
+        let goals = Check::Unrequested
+            .run(|| requested::unrequested(&reading.wishes, &part.text, &request.instruction, &room));
+        all.unrequested.extend(goals.into_iter().map(|goal| (part.text.clone(), goal)));
         let wishes = reading.wishes.into_iter().map(|wish| Wish { deadline, ..wish });
         reading.wishes = wishes.flat_map(|wish| for_each_visitor(wish, &robots)).collect();
         all.prohibitions.extend(prohibitions);
         all.avoided.extend(avoided);
         all.instruments.extend(instruments);
-        let is_sequel = format >= Format::V7 && part.after.is_empty() && is_sequel(&part.text);
+        let is_sequel = part.after.is_empty() && is_sequel(&part.text);
         stages.push(Stage { reading, then: part.then || is_sequel, after: part.after.clone() });
     }
     if !errors.is_empty() {
         return Err(errors);
     }
-    all.reading = if v3 { legacy::merge(stages, &room) } else { join(stages, &room) };
+    all.reading = join(stages, &room);
     // The user's answers may take any part of the instruction back.
-    if format >= Format::V7 && Check::Unkept.is_on() && split(&request.instruction).1.is_empty() {
+    if Check::Unkept.is_on() && split(&request.instruction).1.is_empty() {
         let unkept = amounts::unkept(&all.reading.wishes, &request.instruction, &room);
         all.doubts.extend(unkept.iter().map(|amount| format!("the answer does not account for {amount}")));
     }
@@ -190,7 +176,6 @@ impl Fact {
         part: &Part,
         request: &Request,
         room: &Room<'_>,
-        format: Format,
     ) -> Result<(), String> {
         let reading = &mut facts.reading;
         let known = |typed: &String| {
@@ -245,10 +230,10 @@ impl Fact {
                 reading.wishes.push(wish);
             }
             [None, None, None, None, Some(verb), Some(thing)] => {
-                let is_anything = format >= Format::V5 && thing.eq_ignore_ascii_case(ANYTHING);
+                let is_anything = thing.eq_ignore_ascii_case(ANYTHING);
                 let object = if is_anything { None } else { Some(known(thing)?) };
                 let item = self.item.as_ref().map(known).transpose()?;
-                let verbs = prohibitions::verbs(format);
+                let verbs = prohibitions::verbs();
                 let Some(&verb) = verbs.iter().find(|known| known.eq_ignore_ascii_case(verb)) else {
                     return Err(advise(format!("never: {verb:?} is not one of the verbs"), verbs));
                 };
@@ -286,7 +271,7 @@ impl Fact {
             facts.deadline = facts.deadline.into_iter().chain([steps as u32]).min();
         }
         reading.gaps.extend(self.ask.iter().map(|question| format!("\"{}\" ({question})", part.text)));
-        reading.notes.extend(self.note.clone());
+        reading.notes.extend(self.note.clone().map(Note::remark));
         Ok(())
     }
 }

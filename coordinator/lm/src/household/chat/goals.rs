@@ -13,7 +13,6 @@ use crate::Request;
 use crate::household::built_in::nouns::nouns;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FURTHER_STATES, STATES};
-use crate::prompting::format::Format;
 use crate::prompting::schema::{IMPOSSIBLE, defined, list, name_among, object, one_of, text};
 use crate::text::letter_case::strip_prefix;
 
@@ -123,7 +122,7 @@ pub fn schema(request: &Request, goals: &BTreeSet<String>, parts: usize) -> Valu
             "using": optional,
         }),
         json!({
-            "never": {"enum": prohibitions::verbs(Format::Current)},
+            "never": {"enum": prohibitions::verbs()},
             "object": {"anyOf": [name, {"enum": [ANYTHING]}]},
             "item": optional,
             "robots": list(&robot, request.robots.len()),
@@ -159,7 +158,7 @@ pub fn open_schema(parts: usize, names_which: bool) -> Value {
     };
     let further = [
         goal,
-        json!({"never": {"enum": prohibitions::verbs(Format::Current)}, "object": text, "item": optional, "robots": texts}),
+        json!({"never": {"enum": prohibitions::verbs()}, "object": text, "item": optional, "robots": texts}),
         json!({"idle": text}),
         json!({"within": {"type": "integer"}}),
         json!({"ask": text}),

@@ -1,12 +1,12 @@
 //! Turns a chat model's checked answer about the household into a mission, and lists the *omissions*: what
-//! the instruction says and the answer passes over. The `Supplement` holds what a `Decomposition` has no
-//! field for, such as deadlines and prohibitions for single robots.
+//! the instruction says and the answer passes over.
 
 use std::collections::BTreeSet;
 
 use super::coverage;
 use super::facts::Facts;
-use super::legacy;
+use crate::Restrictions;
+use crate::household::HouseholdRequest;
 use crate::household::built_in::answer::answer;
 use crate::household::built_in::instruments;
 use crate::household::built_in::parsed::Constraints;
@@ -14,48 +14,25 @@ use crate::household::built_in::reading::Reading;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::states_of;
 use crate::household::built_in::subtasks::deadlines;
-use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::prompting::checks::Check;
-use crate::prompting::format::Format;
 use crate::reading::assumption::Assumption;
 use crate::world::completeness::Checked;
 use crate::{Answer, Ban, Clarification, Decomposition, Request};
 
 /// The mission for an answer that lists facts for each part of the instruction.
-pub fn of_facts(
-    facts: &Facts,
-    asked: &HouseholdRequest<'_>,
-    format: Format,
-    is_scored: bool,
-) -> Checked<HouseholdAnswer> {
+pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, is_scored: bool) -> Checked<Answer> {
     let (request, room) = (asked.request, Room::of(asked.request));
     let names = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let mut answer = answer(facts.reading.clone(), Vec::new(), request, &names, &room);
-    if format >= Format::V5 {
-        if let Answer::Understood(reading) = &mut answer {
-            // The answer's own list `unused` replaces these notes.
-            reading.assumptions.retain(|note| Assumption::of(note) != Some(Assumption::Unused));
-        }
-        return checked(answer, facts, asked, is_scored);
+    if let Answer::Understood(reading) = &mut answer {
+        // The answer's own list `unused` replaces these notes.
+        reading.assumptions.retain(|note| note.kind != Some(Assumption::Unused));
     }
-    let omissions = match &answer {
-        Answer::Understood(reading) if format == Format::V4 => legacy::omissions(request, reading),
-        _ => Vec::new(),
-    };
-    Checked { omissions, ..Checked::whole((answer, Supplement::of(asked.constraints))) }
+    checked(answer, facts, asked, is_scored)
 }
 
-/// The mission for an answer that gives sub-tasks with their goals directly, in the format of the first
-/// release.
-pub fn of_subtasks(
-    answer: Answer,
-    asked: &HouseholdRequest<'_>,
-    format: Format,
-    is_scored: bool,
-) -> Checked<HouseholdAnswer> {
-    if format < Format::V5 {
-        return Checked::whole((answer, Supplement::of(asked.constraints)));
-    }
+/// The mission for an answer that gives sub-tasks with their goals directly.
+pub fn of_subtasks(answer: Answer, asked: &HouseholdRequest<'_>, is_scored: bool) -> Checked<Answer> {
     let bans = if let Answer::Understood(reading) = &answer { reading.bans.clone() } else { Vec::new() };
     let names = |ban: &Ban| ban.item.iter().chain([&ban.object]).cloned().collect();
     // One prohibition has a ban for each of its skills.
@@ -72,29 +49,33 @@ fn checked(
     facts: &Facts,
     asked: &HouseholdRequest<'_>,
     is_scored: bool,
-) -> Checked<HouseholdAnswer> {
-    let mut supplement = stated(facts, asked.request);
+) -> Checked<Answer> {
+    let stated = stated(facts, asked.request);
     let Answer::Understood(reading) = &mut answer else {
-        add_missing(&mut supplement, asked.constraints, facts, asked.request);
-        return Checked::whole((answer, supplement));
+        for reading in answer.readings_mut() {
+            reading.restrictions = stated.clone();
+            add_missing(&mut reading.restrictions, asked.constraints, facts, asked.request);
+        }
+        return Checked::whole(answer);
     };
-    let mut omissions = coverage::omissions(asked.request, reading, facts, &mut supplement, is_scored);
-    let grammar = asked.constraints.without(&supplement.unused, asked.request);
-    if add_missing(&mut supplement, &grammar, facts, asked.request) {
-        supplement.is_completed_by_grammar = true;
+    reading.restrictions = stated;
+    let mut omissions = coverage::omissions(asked.request, reading, facts, is_scored);
+    let grammar = asked.constraints.without(&reading.provenance.unused, asked.request);
+    if add_missing(&mut reading.restrictions, &grammar, facts, asked.request) {
+        reading.provenance.is_completed_by_grammar = true;
         reading
             .assumptions
-            .push(Assumption::Guessed.encode("a prohibition or deadline that only the grammar detected"));
-        omissions = coverage::omissions(asked.request, reading, facts, &mut supplement, is_scored);
+            .push(Assumption::Guessed.note("a prohibition or deadline that only the grammar detected"));
+        omissions = coverage::omissions(asked.request, reading, facts, is_scored);
     }
     let omissions = Check::Accounting.run(|| omissions);
-    Checked { answer: (answer, supplement), omissions, doubts: facts.doubts.clone() }
+    Checked { answer, omissions, doubts: facts.doubts.clone() }
 }
 
-fn stated(facts: &Facts, request: &Request) -> Supplement {
+fn stated(facts: &Facts, request: &Request) -> Restrictions {
     let room = Room::of(request);
     let due = (1..).zip(deadlines(&facts.reading, &room));
-    Supplement {
+    Restrictions {
         instruments: instruments::enforced(&facts.reading, &room),
         prohibitions: facts.prohibitions.clone(),
         avoided: facts.avoided.clone(),
@@ -102,13 +83,13 @@ fn stated(facts: &Facts, request: &Request) -> Supplement {
         deadlines: due
             .filter_map(|(number, steps)| Some((format!("s{number}"), f64::from(steps?))))
             .collect(),
-        ..Supplement::default()
+        ..Restrictions::default()
     }
 }
 
 /// Adds the grammar's restrictions of the kinds on which the answer is silent. False if there are none.
-fn add_missing(own: &mut Supplement, grammar: &Constraints, facts: &Facts, request: &Request) -> bool {
-    let mut grammar = Supplement::of(grammar);
+fn add_missing(own: &mut Restrictions, grammar: &Constraints, facts: &Facts, request: &Request) -> bool {
+    let mut grammar = Restrictions::of(grammar);
     let has_work = |robot: &String| {
         let named = facts.reading.wishes.iter().flat_map(|wish| &wish.robots);
         named.filter_map(|&at| request.robots.get(at)).any(|it| it.name == *robot)
@@ -152,7 +133,6 @@ pub fn offered(
 ) -> Answer {
     let (question, assumptions) = (checked.question(is_scored), checked.assumptions());
     let mut reading = checked.answer;
-    reading.assumptions.retain(|note| !checked.omissions.contains(note));
     reading.assumptions.extend(assumptions);
     let Some(question) = question.filter(|_| !request.assume) else { return Answer::Understood(reading) };
     Answer::Clarify(Clarification {

@@ -20,7 +20,6 @@ mod crews;
 mod facts;
 pub(crate) mod goals;
 mod inventory;
-mod legacy;
 mod mission;
 mod numbers;
 mod object_facts;
@@ -44,14 +43,13 @@ use lamma_chat::probability::{FORCED, Probabilities};
 use lamma_chat::question::Subject;
 use serde_json::{Value, json};
 
+use crate::Note;
 use crate::chat::{Deadline, FACTS, Said, Transport};
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FURTHER_STATES, STATES};
-use crate::household::decode;
-use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
+use crate::household::{HouseholdRequest, decode};
 use crate::prompting::checks::Check;
 use crate::prompting::doubts::{self, TRANSLATED};
-use crate::prompting::format::Format;
 use crate::prompting::profile::Profile;
 use crate::prompting::query::{Query, household_subject};
 use crate::reading::assumption::Assumption;
@@ -65,10 +63,11 @@ use robots::Allocation;
 use second_reader::SecondReader;
 
 /// What comes of a question.
+#[expect(clippy::large_enum_variant, reason = "one value for each question to a model")]
 enum Told<A> {
     /// What was asked for.
     This(A),
-    /// A question back, or sub-tasks with their goals at once, in the format of the first release.
+    /// A question back, or sub-tasks with their goals at once.
     All(Answer),
 }
 
@@ -80,6 +79,7 @@ fn told<A>(
 ) -> Result<Told<A>, Vec<String>> {
     match decode::decode(text, request) {
         Ok(answer) => Ok(Told::All(answer)),
+        Err(errors) if object(text)?.contains("\"subtasks\"") => Err(errors),
         Err(_) => match facts::question(object(text)?).filter(|_| !request.assume) {
             Some(question) => Ok(Told::All(Answer::Clarify(Clarification {
                 question,
@@ -129,7 +129,7 @@ impl Inquiry<'_> {
         let room = Room::new(&request.objects);
         let named = parts::named(request).first().map_or("", |&robot| request.robots[robot].name.as_str());
         let (types, cast) = (scene::types(request, self.is_bare), scene::example_types(request));
-        let verbs = prohibitions::verbs(Format::Current).join(", ");
+        let verbs = prohibitions::verbs().join(", ");
         let mut known = vec![("room", things.as_str()), ("states", &states), ("named", named)];
         if self.prompts.is_short(question) {
             known.extend([("types", types.as_str()), ("verbs", &verbs)]);
@@ -141,7 +141,7 @@ impl Inquiry<'_> {
     /// The Problem Generator's messages, with the examples and the details that fit the instruction.
     fn messages_for_goals(&self, said: &str, goals: &BTreeSet<String>) -> Vec<Value> {
         let request = self.asked.request;
-        let (inventory, details) = match self.prompts.style.profile {
+        let (inventory, details) = match self.prompts.profile {
             _ if self.is_bare => Default::default(),
             Profile::Large => (inventory::inventory(request, self.asked.fixtures), String::new()),
             Profile::Small => (String::new(), scene::relevant_details(request, self.asked.fixtures)),
@@ -162,47 +162,46 @@ impl Inquiry<'_> {
     /// Adds the doubts that come from the server's probabilities and from the schema's bounds, and the notes on a translation.
     fn weigh(
         &self,
-        checked: &mut Checked<HouseholdAnswer>,
+        checked: &mut Checked<Answer>,
         text: &str,
         probabilities: &Probabilities,
         goals: &BTreeSet<String>,
         is_paraphrase: bool,
     ) {
-        let (request, style) = (self.asked.request, self.prompts.style);
+        let (request, profile) = (self.asked.request, self.prompts.profile);
         let is_foreign = foreign(&request.instruction).is_some();
         // No schema forces a large model's goals, so an unlikely one matters only where no words support it.
-        if !style.is_large() || is_paraphrase || is_foreign {
+        if !profile.is_large() || is_paraphrase || is_foreign {
             let needed = |entry: &str| {
                 if goals.iter().any(|it| it.eq_ignore_ascii_case(entry)) { FORCED } else { 0.0 }
             };
             checked.doubts.extend(doubts::unsure(probabilities, needed));
         }
-        if !style.is_large() && style.format == Format::Current {
+        if !profile.is_large() {
             let lists: BTreeMap<String, Value> =
                 object(text).ok().and_then(|it| serde_json::from_str(it).ok()).unwrap_or_default();
             let most = goals::most_facts(request);
             checked.doubts.extend(lists.values().find_map(|list| doubts::full_list(list, most)));
         }
-        if let (Answer::Understood(reading), _) = &mut checked.answer
+        if let Answer::Understood(reading) = &mut checked.answer
             && is_foreign
         {
-            if style.is_large() {
-                reading.assumptions.push(TRANSLATED.to_owned());
+            if profile.is_large() {
+                reading.assumptions.push(Note::remark(TRANSLATED));
             } else if !probabilities.is_reliable() {
-                reading.assumptions.push(
+                reading.assumptions.push(Note::remark(
                     "the server returned no probabilities, so the translation was not checked".to_owned(),
-                );
+                ));
             }
         }
     }
 
     /// Withdraws the objections to an answer with which the built-in model agrees.
-    fn unless_confirmed(&self, mut checked: Checked<HouseholdAnswer>) -> Checked<HouseholdAnswer> {
-        if self.prompts.style.format >= Format::V7
-            && !self.is_scored
+    fn unless_confirmed(&self, mut checked: Checked<Answer>) -> Checked<Answer> {
+        if !self.is_scored
             && checked.flaws() > 0
-            && let (Answer::Understood(reading), supplement) = &mut checked.answer
-            && let Some(remarks) = self.built_in.confirmation(reading, supplement)
+            && let Answer::Understood(reading) = &mut checked.answer
+            && let Some(remarks) = self.built_in.confirmation(reading)
         {
             reading.assumptions.extend(remarks);
             return Checked::whole(checked.answer);
@@ -219,56 +218,51 @@ impl<T: Transport> ChatModel<T> {
         asked: &HouseholdRequest<'_>,
         deadline: Deadline,
         cancel: &AtomicBool,
-    ) -> Result<Said<HouseholdAnswer>, LmError> {
+    ) -> Result<Said<Answer>, LmError> {
         let built_in = SecondReader::new(asked, self.built_in.clone());
-        let (is_bare, is_scored) = (self.wording.bare, self.is_scored());
+        let (is_bare, is_scored) = (self.wording.bare, self.is_scored);
         let inquiry = Inquiry { asked, prompts, deadline, cancel, is_bare, is_scored, built_in };
         let told = match self.parts(&inquiry)? {
             Said::Answer(Told::This(parts)) => self.facts(&inquiry, &parts)?,
             Said::Answer(Told::All(answer)) => {
-                let checked = mission::of_subtasks(answer, asked, prompts.style.format, is_scored);
+                let checked = mission::of_subtasks(answer, asked, is_scored);
                 Said::Answer(inquiry.unless_confirmed(checked).map(|answer| (answer, true)))
             }
             Said::No(words) => Said::No(words),
         };
-        let Checked { answer: ((answer, mut supplement), is_allocated), omissions, mut doubts } = match told {
+        let Checked { answer: (answer, is_allocated), omissions, mut doubts } = match told {
             Said::Answer(checked) => checked,
             Said::No(words) => return Ok(Said::No(words)),
         };
-        let second = self.has_second_reader().then_some(&inquiry.built_in);
+        let second = self.built_in.is_some().then_some(&inquiry.built_in);
         let mut reading = match answer {
             Answer::Understood(reading) => reading,
             Answer::Clarify(mut question) => {
                 if let Some(second) = second {
-                    question
-                        .readings
-                        .iter_mut()
-                        .for_each(|it| second.restore_prohibitions(it, &mut supplement));
+                    question.readings.iter_mut().for_each(|it| second.restore_prohibitions(it));
                     question.readings.extend(second.sure().cloned());
-                    supplement.ends_with_built_in_reading = second.sure().is_some();
                 }
-                return Ok(Said::Answer((Answer::Clarify(question), supplement)));
+                return Ok(Said::Answer(Answer::Clarify(question)));
             }
         };
-        let rival = second.and_then(|second| second.rival(&reading, &supplement, prompts.style.profile));
+        let rival = second.and_then(|second| second.rival(&reading, prompts.profile));
         if rival.is_some() {
             doubts.push(DISPUTED.to_owned());
-            supplement.ends_with_built_in_reading = true;
         }
         if let Some(second) = second {
-            second.restore_prohibitions(&mut reading, &mut supplement);
+            second.restore_prohibitions(&mut reading);
             if second.sure().is_none() {
                 doubts.extend(Check::Unkept.run(|| second.shortfalls(&reading)));
             }
         }
         if self.wording.allocate && !is_allocated {
-            reading = match self.robots(&inquiry, &reading, &supplement)? {
+            reading = match self.robots(&inquiry, &reading)? {
                 Said::Answer(allocated) => allocated,
                 Said::No(words) => return Ok(Said::No(words)),
             };
         }
         let checked = Checked { answer: reading, omissions, doubts };
-        Ok(Said::Answer((mission::offered(checked, rival, second.is_none(), asked.request), supplement)))
+        Ok(Said::Answer(mission::offered(checked, rival, second.is_none(), asked.request)))
     }
 
     /// Asks for the parts of the instruction. After an objection to the same instruction, the earlier parts
@@ -290,7 +284,7 @@ impl<T: Transport> ChatModel<T> {
         } else {
             let messages = inquiry.messages(Question::Parts, &request.instruction);
             let read = |text: &str| told(text, request, |body| parts::read(body, request));
-            let schema = match inquiry.prompts.style.profile {
+            let schema = match inquiry.prompts.profile {
                 Profile::Large => parts::schema(request),
                 Profile::Small => parts::bounded_schema(request, inquiry.prompts.is_short(Question::Parts)),
             };
@@ -308,8 +302,8 @@ impl<T: Transport> ChatModel<T> {
         &mut self,
         inquiry: &Inquiry<'_>,
         parts: &[Part],
-    ) -> Result<Said<Checked<(HouseholdAnswer, bool)>>, LmError> {
-        let (asked, request, format) = (inquiry.asked, inquiry.asked.request, inquiry.prompts.style.format);
+    ) -> Result<Said<Checked<(Answer, bool)>>, LmError> {
+        let (asked, request) = (inquiry.asked, inquiry.asked.request);
         let mut said = numbered(parts.iter().map(|part| part.text.as_str()));
         let needs_whole = if inquiry.prompts.is_short(Question::Facts) {
             !parts::are_whole(parts, &request.instruction)
@@ -327,23 +321,22 @@ impl<T: Transport> ChatModel<T> {
             said.push_str(why);
         }
         let goals = inquiry.prompts.is_short(Question::Facts).then(|| goals::offered(request));
-        let style = inquiry.prompts.style;
+        let profile = inquiry.prompts.profile;
         let read = |text: &str, probabilities: &Probabilities| {
-            let (mut checked, unrequested, is_allocated) = match told(text, request, |body| {
-                facts::read(body, parts, request, format)
-            })? {
-                Told::This(facts) => {
-                    (mission::of_facts(&facts, asked, format, inquiry.is_scored), facts.unrequested, false)
-                }
-                Told::All(answer) => {
-                    (mission::of_subtasks(answer, asked, format, inquiry.is_scored), Vec::new(), true)
-                }
-            };
-            if let (Answer::Understood(reading), _) = &mut checked.answer {
-                if doubts::may_paraphrase(style, probabilities) {
+            let (mut checked, unrequested, is_allocated) =
+                match told(text, request, |body| facts::read(body, parts, request))? {
+                    Told::This(facts) => {
+                        (mission::of_facts(&facts, asked, inquiry.is_scored), facts.unrequested, false)
+                    }
+                    Told::All(answer) => {
+                        (mission::of_subtasks(answer, asked, inquiry.is_scored), Vec::new(), true)
+                    }
+                };
+            if let Answer::Understood(reading) = &mut checked.answer {
+                if doubts::may_paraphrase(profile, probabilities) {
                     let notes = unrequested
                         .iter()
-                        .map(|(part, goal)| Assumption::Guessed.encode(interpreted(part, goal)));
+                        .map(|(part, goal)| Assumption::Guessed.note(interpreted(part, goal)));
                     reading.assumptions.extend(notes);
                 } else {
                     checked
@@ -351,13 +344,13 @@ impl<T: Transport> ChatModel<T> {
                         .splice(0..0, unrequested.iter().map(|(part, goal)| not_requested(part, goal)));
                 }
             }
-            if let Some(goals) = goals.as_ref().filter(|_| format >= Format::V7) {
+            if let Some(goals) = &goals {
                 inquiry.weigh(&mut checked, text, probabilities, goals, !unrequested.is_empty());
             }
             Ok(inquiry.unless_confirmed(checked).map(|answer| (answer, is_allocated)))
         };
         let (messages, schema) = if let Some(goals) = &goals {
-            let schema = match style.profile {
+            let schema = match profile {
                 Profile::Large => {
                     goals::open_schema(parts.len(), inquiry.prompts.names_key(Question::Facts, "which"))
                 }
@@ -369,19 +362,14 @@ impl<T: Transport> ChatModel<T> {
         };
         let query = Query { messages, schema: (FACTS, schema), subject };
         let (deadline, cancel) = (inquiry.deadline, inquiry.cancel);
-        if format >= Format::V5 {
-            let merge = |earlier: &str, later: &str| repairs::merged(earlier, later, request);
-            self.insist_on_complete(query, deadline, cancel, &read, &merge)
-        } else {
-            self.insist(query, deadline, cancel, &|text| read(text, &Probabilities::default()))
-        }
+        let merge = |earlier: &str, later: &str| repairs::merged(earlier, later, request);
+        self.insist_on_complete(query, deadline, cancel, &read, &merge)
     }
 
     fn robots(
         &mut self,
         inquiry: &Inquiry<'_>,
         reading: &Decomposition,
-        supplement: &Supplement,
     ) -> Result<Said<Decomposition>, LmError> {
         let (request, prompts) = (inquiry.asked.request, inquiry.prompts);
         // Without the domains, the objections to an answer must not give them away either.
@@ -389,12 +377,11 @@ impl<T: Transport> ChatModel<T> {
             true => (request.clone(), scene::team(request)),
             false => (scene::with_all_skills(request), scene::robot_names(request)),
         };
-        let planner =
-            inquiry.asked.planner.filter(|_| self.knows_domains && prompts.style.format >= Format::V5);
-        let mut allocation = Allocation::new(&request, reading, supplement, planner);
+        let planner = inquiry.asked.planner.filter(|_| self.knows_domains);
+        let mut allocation = Allocation::new(&request, reading, planner);
         let failures = self.objections.iter().filter(|why| Rejection::of(why) == Rejection::Allocation);
         let failures = Vec::from_iter(failures.cloned());
-        if self.knows_domains && prompts.is_short(Question::Robots) && prompts.style.format >= Format::V7 {
+        if self.knows_domains && prompts.is_short(Question::Robots) {
             allocation.offer_crews(!failures.is_empty());
             if failures.is_empty() {
                 team = scene::team(&allocation.with_needed_skills());
@@ -412,7 +399,8 @@ impl<T: Transport> ChatModel<T> {
                 ..household_subject(&request, inquiry.is_bare)
             },
         };
-        let read = |text: &str| allocation.read(object(text)?);
-        self.insist(query, inquiry.deadline, inquiry.cancel, &read)
+        let read = |text: &str, _: &Probabilities| allocation.read(object(text)?);
+        let read_leniently = |text: &str| allocation.read_leniently(object(text).ok()?);
+        self.insist_with(query, inquiry.deadline, inquiry.cancel, (&read, &read_leniently))
     }
 }

@@ -7,7 +7,6 @@ use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FURTHER_STATES, STATES};
 use crate::household::chat::prohibitions::{self, ANYTHING};
 use crate::household::chat::{goals, numbers};
-use crate::prompting::format::Format;
 use crate::prompting::schema::{list, object};
 
 /// Up to this many robots are listed by name in the schema, whose size services limit.
@@ -51,7 +50,7 @@ fn facts_schema(request: &Request, parts: usize, robot: &Value) -> Value {
     let many = json!({"enum": (1..=most).map(|count| count.to_string()).chain(["all".to_owned()]).collect::<Vec<_>>()});
     let states: Vec<_> = STATES.iter().chain(&FURTHER_STATES).flat_map(|(_, words)| *words).collect();
     let never = json!({
-        "never": {"enum": prohibitions::verbs(Format::Current)},
+        "never": {"enum": prohibitions::verbs()},
         "object": {"anyOf": [name, {"enum": [ANYTHING]}]},
         "item": optional,
         "robots": list(robot, request.robots.len()),

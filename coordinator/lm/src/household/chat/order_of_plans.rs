@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 
 use super::numbers::{self, numbered, object};
 use super::prompts::{Prompts, Question};
-use crate::prompting::format::Format;
 
 /// The messages that ask for the order of `plans`.
 pub fn messages(plans: &[String], prompts: &Prompts) -> Vec<Value> {
@@ -21,7 +20,7 @@ pub fn schema(plans: usize) -> Value {
 }
 
 /// For each plan those that it waits for, counted from 0, or what is wrong with the answer.
-pub fn read(text: &str, plans: usize, format: Format) -> Result<Vec<Vec<usize>>, Vec<String>> {
+pub fn read(text: &str, plans: usize) -> Result<Vec<Vec<usize>>, Vec<String>> {
     let said: BTreeMap<String, Vec<String>> =
         serde_json::from_str(object(text)?).map_err(|error| vec![wrong_format(error)])?;
     let number =
@@ -32,7 +31,7 @@ pub fn read(text: &str, plans: usize, format: Format) -> Result<Vec<Vec<usize>>,
         let mut earlier: Vec<usize> = said.iter().map(number).collect::<Option<_>>().ok_or_else(wrong)?;
         // A small model lists a plan as waiting for itself. Asked to repair that, it drops the right entries
         // too, so the wrong one is removed here.
-        earlier.retain(|other| *other != plan || format < Format::V6);
+        earlier.retain(|other| *other != plan);
         Ok(earlier)
     };
     (0..plans).map(waits_for).collect()
@@ -44,6 +43,6 @@ mod tests {
 
     #[test]
     fn a_plan_does_not_wait_for_itself() {
-        assert_eq!(read(r#"{"1": [], "2": ["1", "2"]}"#, 2, Format::Current), Ok(vec![vec![], vec![0]]));
+        assert_eq!(read(r#"{"1": [], "2": ["1", "2"]}"#, 2), Ok(vec![vec![], vec![0]]));
     }
 }

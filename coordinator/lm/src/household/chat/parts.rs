@@ -140,7 +140,7 @@ impl Part {
     }
 
     /// Where in the instruction it speaks of a type of thing: at its name, else where the part begins.
-    pub fn speaks_of(&self, kind: &str) -> usize {
+    pub(crate) fn speaks_of(&self, kind: &str) -> usize {
         self.at + self.text.to_lowercase().find(&spaced(kind)).unwrap_or(0)
     }
 }

@@ -2,12 +2,11 @@
 //! `{"never": "open", "object": "Fridge"}`, into what it forbids: skills, or states that no skill alone
 //! brings about. `facts.rs` checks the names and builds a [`Never`].
 
-use crate::Ban;
-use crate::household::built_in::parsed::{FORBIDDEN_STATES, Prohibition};
+use crate::household::built_in::parsed::FORBIDDEN_STATES;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::FORBIDDEN;
-use crate::prompting::format::Format;
 use crate::reading::assumption::Assumption;
+use crate::{Ban, Note, Prohibition};
 
 /// The `object` of a prohibition that applies to every object.
 pub const ANYTHING: &str = "anything";
@@ -22,12 +21,10 @@ const FURTHER_VERBS: [(&str, &[&str]); 5] = [
 ];
 
 /// The verbs that an answer may use.
-pub fn verbs(format: Format) -> Vec<&'static str> {
+pub fn verbs() -> Vec<&'static str> {
     let mut verbs = Vec::from(FORBIDDEN.map(|(verb, _)| verb));
-    if format >= Format::V5 {
-        verbs.extend(FURTHER_VERBS.map(|(verb, _)| verb));
-        verbs.extend(FORBIDDEN_STATES.map(|(verb, _)| verb));
-    }
+    verbs.extend(FURTHER_VERBS.map(|(verb, _)| verb));
+    verbs.extend(FORBIDDEN_STATES.map(|(verb, _)| verb));
     verbs
 }
 
@@ -58,7 +55,7 @@ impl Never {
     }
 
     /// The names in it, once for each robot that it binds: "neither robot1 nor robot2" is two negations.
-    pub fn names(&self) -> Vec<Vec<String>> {
+    pub(crate) fn names(&self) -> Vec<Vec<String>> {
         let things = Vec::from_iter(self.object.iter().chain(&self.item).cloned());
         if self.robots.is_empty() {
             return vec![things];
@@ -67,7 +64,7 @@ impl Never {
     }
 
     /// The forbidden skills as bans, if the prohibition binds all robots and names an object.
-    pub fn bans(&self) -> Vec<Ban> {
+    pub(crate) fn bans(&self) -> Vec<Ban> {
         let Some(object) = self.object.as_ref().filter(|_| self.robots.is_empty()) else { return Vec::new() };
         let ban = |skill: &&str| Ban {
             skill: (*skill).to_owned(),
@@ -79,7 +76,7 @@ impl Never {
 
     /// The forbidden skills for each object concerned, if the prohibition binds only some robots or applies
     /// to anything.
-    pub fn prohibitions(&self, room: &Room<'_>) -> Vec<Prohibition> {
+    pub(crate) fn prohibitions(&self, room: &Room<'_>) -> Vec<Prohibition> {
         if self.object.is_some() && self.robots.is_empty() {
             return Vec::new();
         }
@@ -105,7 +102,7 @@ impl Never {
     }
 
     /// The states that it forbids, each a predicate and an object.
-    pub fn avoided(&self, room: &Room<'_>) -> Result<Vec<(&'static str, String)>, String> {
+    pub(crate) fn avoided(&self, room: &Room<'_>) -> Result<Vec<(&'static str, String)>, String> {
         let Some(predicate) = self.state().filter(|_| self.robots.is_empty()) else { return Ok(Vec::new()) };
         let can_be = |name: &&str| {
             if self.verb == "cook" { room.has(name, "isCooked") } else { room.affords(name, "pickupable") }
@@ -120,13 +117,13 @@ impl Never {
     }
 
     /// The note for the user, if the forbidden skills rule out more than the prohibition says.
-    pub fn widening(&self) -> Option<String> {
+    pub(crate) fn widening(&self) -> Option<Note> {
         let object = self.object.as_deref().unwrap_or(ANYTHING);
         if self.state().is_some() {
-            return (!self.robots.is_empty()).then(|| Assumption::Widened.encode(format!("taking {object}")));
+            return (!self.robots.is_empty()).then(|| Assumption::Widened.note(format!("taking {object}")));
         }
         let item = self.item.as_ref().filter(|_| self.verb != "put")?;
-        Some(Assumption::Widened.encode(format!(
+        Some(Assumption::Widened.note(format!(
             "\"{}\" for {object} in all cases, \
                      not only with {item}",
             self.verb

@@ -20,8 +20,7 @@ use std::path::Path;
 use lamma_domains::kinds::Kinds;
 use serde_json::{Value, json};
 
-use crate::prompting::format::Format;
-use crate::prompting::profile::{Profile, Style};
+use crate::prompting::profile::Profile;
 
 /// The questions, by the paper's module that asks them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,27 +70,18 @@ struct Prompt {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prompts {
     texts: BTreeMap<Question, Prompt>,
-    pub(crate) style: Style,
+    pub(crate) profile: Profile,
 }
 
 impl Prompts {
-    /// The built-in prompts.
-    pub fn built_in() -> Result<Self, String> {
-        Self::of_style(Style::new(Format::Current, Profile::Large))
-    }
-
-    /// The built-in prompts of the profile for small models.
-    #[doc(hidden)]
-    pub fn for_small_models() -> Result<Self, String> {
-        Self::of_style(Style::new(Format::Current, Profile::Small))
-    }
-
-    pub(crate) fn of_style(style: Style) -> Result<Self, String> {
-        let read = |&(question, name, text): &(Question, &str, &str)| {
-            let text = if question == Facts && !style.is_large() { SMALL_FACTS } else { text };
-            Ok((question, Prompt::read(text).map_err(|why| format!("the prompt {name}: {why}"))?))
-        };
-        BUILT_IN.iter().map(read).collect::<Result<_, String>>().map(|texts| Self { texts, style })
+    /// The built-in prompts of a profile.
+    pub fn built_in(profile: Profile) -> Self {
+        let mut texts = BTreeMap::new();
+        for (question, _, text) in BUILT_IN {
+            let text = if question == Facts && !profile.is_large() { SMALL_FACTS } else { text };
+            texts.insert(question, Prompt::read(text).expect("every test reads the built-in prompts"));
+        }
+        Self { texts, profile }
     }
 
     /// Whether a prompt speaks of this key of the answer.
@@ -127,11 +117,11 @@ impl Prompts {
         let content = |prompts: &Prompts| {
             prompts.texts.get(&question).map(|it| (it.system.clone(), it.examples.clone()))
         };
-        Self::of_style(self.style).is_ok_and(|built_in| content(&built_in) != content(self))
+        content(&Self::built_in(self.profile)) != content(self)
     }
 
     /// Replaces prompts with the files of the same name in `folder`.
-    pub fn with_folder(mut self, folder: &Path) -> Result<Self, String> {
+    pub(crate) fn with_folder(mut self, folder: &Path) -> Result<Self, String> {
         let cannot = |path: &Path, why: String| format!("the prompt {}: {why}", path.display());
         let entries = std::fs::read_dir(folder).map_err(|why| cannot(folder, why.to_string()))?;
         for entry in entries {
@@ -169,7 +159,7 @@ impl Prompts {
 
     /// The messages of a question. `told` is what the names in braces stand for, `here` whether a type is in the room:
     /// examples speak only of what is there, since small models repeat them.
-    pub fn messages(
+    pub(crate) fn messages(
         &self,
         question: Question,
         told: &[(&str, &str)],
@@ -240,7 +230,7 @@ mod tests {
                     --- user\ncool it\n--- assistant\n{\"put\": \"Egg\"}";
         let prompts = Prompts {
             texts: [(Facts, Prompt::read(text).expect("it is one"))].into(),
-            style: Style::new(Format::Current, Profile::Large),
+            profile: Profile::Large,
         };
         let messages = prompts.messages(Facts, &[("room", "a mug")], |kind| kind == "Egg", "wash it");
         let said: Vec<&str> = messages.iter().filter_map(|m| m["content"].as_str()).collect();
@@ -262,7 +252,7 @@ mod tests {
         let folder = std::env::temp_dir().join(format!("lamma-prompts-{}", std::process::id()));
         std::fs::create_dir_all(&folder).expect("a folder");
         std::fs::write(folder.join("Facts.txt"), "version mine\n--- system\nSay it.").expect("a file");
-        let built_in = Prompts::built_in().expect("they can be read");
+        let built_in = Prompts::built_in(Profile::Large);
         let prompts = built_in.clone().with_folder(&folder).expect("it is one");
         assert_eq!(prompts.version(), "8, mine");
         std::fs::write(folder.join("fact.txt"), "version 1\n--- system\n").expect("a file");

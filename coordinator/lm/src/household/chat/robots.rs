@@ -12,7 +12,7 @@ use super::numbers::{self, numbered};
 use super::prompts::{Prompts, Question};
 use crate::household::built_in::subtasks::entry_in_short;
 use crate::household::decode::spelt;
-use crate::household::{Needs, SubtaskPlanner, Supplement};
+use crate::household::{Needs, SubtaskPlanner};
 use crate::prompting::schema::name_among;
 use crate::{Decomposition, Request, RobotView, Subtask};
 
@@ -26,7 +26,6 @@ const MOST_LISTED: usize = 900;
 pub struct Allocation<'a> {
     request: &'a Request,
     reading: &'a Decomposition,
-    supplement: &'a Supplement,
     planner: Option<&'a dyn SubtaskPlanner>,
     /// What each sub-task needs, if the planner has a plan for it.
     planned: Vec<Option<Needs>>,
@@ -38,16 +37,15 @@ impl<'a> Allocation<'a> {
     pub fn new(
         request: &'a Request,
         reading: &'a Decomposition,
-        supplement: &'a Supplement,
         planner: Option<&'a dyn SubtaskPlanner>,
     ) -> Self {
-        let mut planned = planner.map(|planner| planner.needs(reading, supplement)).unwrap_or_default();
+        let mut planned = planner.map(|planner| planner.needs(reading)).unwrap_or_default();
         planned.resize(reading.subtasks.len(), None);
-        Allocation { request, reading, supplement, planner, planned, crews: Vec::new() }
+        Allocation { request, reading, planner, planned, crews: Vec::new() }
     }
 
     /// Limits the choice to able crews. The whole team is one where no other is known, or an allocation `has_failed`.
-    pub fn offer_crews(&mut self, has_failed: bool) {
+    pub(crate) fn offer_crews(&mut self, has_failed: bool) {
         let team = &self.request.robots;
         let of_subtask = |(at, subtask): (usize, &Subtask)| {
             let Needs { skills, carried } = self.needs(at);
@@ -59,7 +57,8 @@ impl<'a> Allocation<'a> {
         self.crews = self.reading.subtasks.iter().enumerate().map(of_subtask).collect();
         let everybody = Vec::from_iter(team.iter().map(|robot| robot.name.clone()));
         // Skills do not show that one robot must both hold the knife and slice, nor what a robot is forbidden.
-        if !self.supplement.prohibitions.is_empty() || self.crews.iter().flatten().any(|crew| crew.len() > 1)
+        if !self.reading.restrictions.prohibitions.is_empty()
+            || self.crews.iter().flatten().any(|crew| crew.len() > 1)
         {
             self.drop_unable_crews(&everybody);
         }
@@ -74,9 +73,7 @@ impl<'a> Allocation<'a> {
         let Some(planner) = self.planner else { return };
         for turn in (0..self.crews.iter().map(Vec::len).max().unwrap_or(0)).rev() {
             let tried = self.with_crews(|crews| crews.get(turn).map_or(everybody, Vec::as_slice).to_vec());
-            for (crews, is_beyond) in
-                self.crews.iter_mut().zip(planner.is_beyond_crew(&tried, self.supplement))
-            {
+            for (crews, is_beyond) in self.crews.iter_mut().zip(planner.is_beyond_crew(&tried)) {
                 if is_beyond && turn < crews.len() {
                     crews.remove(turn);
                 }
@@ -95,14 +92,14 @@ impl<'a> Allocation<'a> {
     }
 
     /// The allocation, if there is only one to choose.
-    pub fn only_choice(&self) -> Option<Decomposition> {
+    pub(crate) fn only_choice(&self) -> Option<Decomposition> {
         let is_forced = !self.crews.is_empty() && self.crews.iter().all(|crews| crews.len() == 1);
         is_forced.then(|| self.with_crews(|crews| crews[0].clone()))
     }
 
     /// The request in which the robots have only the skills that some sub-task needs. The others cost tokens, and do not
     /// bear on a choice among able crews.
-    pub fn with_needed_skills(&self) -> Request {
+    pub(crate) fn with_needed_skills(&self) -> Request {
         let needed = BTreeSet::from_iter((0..self.planned.len()).flat_map(|at| self.needs(at).skills));
         let mut request = self.request.clone();
         request.robots.iter_mut().for_each(|robot| robot.skills.retain(|skill| needed.contains(skill)));
@@ -126,7 +123,7 @@ impl<'a> Allocation<'a> {
     }
 
     /// `team` describes the robots, and `failures` say why the plan for an earlier allocation has failed.
-    pub fn messages(&self, prompts: &Prompts, team: &str, failures: &[String]) -> Vec<Value> {
+    pub(crate) fn messages(&self, prompts: &Prompts, team: &str, failures: &[String]) -> Vec<Value> {
         // Sub-tasks are told by their goals: several may come from the same words.
         let line = |(at, subtask): (usize, &Subtask)| {
             let goal = goal_in_short(subtask);
@@ -150,7 +147,7 @@ impl<'a> Allocation<'a> {
     }
 
     /// One of its crews for each sub-task, or else any robots of the team.
-    pub fn schema(&self) -> Value {
+    pub(crate) fn schema(&self) -> Value {
         if let count @ 1.. = self.crews.len() {
             let one = |at| {
                 let crew = name_among(self.offered(at), MOST_LISTED / count);
@@ -166,8 +163,8 @@ impl<'a> Allocation<'a> {
         )
     }
 
-    /// The reading with the robots of an answer, or what they cannot do.
-    pub fn read(&self, body: &str) -> Result<Decomposition, Vec<String>> {
+    /// The reading with the robots of an answer.
+    fn allocated(&self, body: &str) -> Result<Decomposition, Vec<String>> {
         let said: BTreeMap<String, Vec<String>> =
             serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
         let mut allocated = self.reading.clone();
@@ -181,8 +178,21 @@ impl<'a> Allocation<'a> {
             robots.retain(|robot| named.insert(robot.clone()));
             subtask.robots = robots;
         }
-        let is_beyond =
-            self.planner.map(|it| it.is_beyond_crew(&allocated, self.supplement)).unwrap_or_default();
+        Ok(allocated)
+    }
+
+    /// The same, if all sub-tasks have robots of the team, whatever those can do.
+    pub(crate) fn read_leniently(&self, body: &str) -> Option<Decomposition> {
+        let is_member = |name: &String| self.request.robots.iter().any(|robot| robot.name == *name);
+        let is_staffed =
+            |subtask: &Subtask| !subtask.robots.is_empty() && subtask.robots.iter().all(is_member);
+        self.allocated(body).ok().filter(|allocated| allocated.subtasks.iter().all(is_staffed))
+    }
+
+    /// The reading with the robots of an answer, or what they cannot do.
+    pub fn read(&self, body: &str) -> Result<Decomposition, Vec<String>> {
+        let allocated = self.allocated(body)?;
+        let is_beyond = self.planner.map(|it| it.is_beyond_crew(&allocated)).unwrap_or_default();
         let error = |(at, subtask): (usize, &Subtask)| {
             let why = self.objection(at, &subtask.robots, is_beyond.get(at) == Some(&true))?;
             Some(format!("\"{}\": {why}", at + 1))

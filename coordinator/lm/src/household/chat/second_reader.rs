@@ -1,5 +1,8 @@
 //! Compares a chat model's reading in the household with the built-in model's.
 
+use crate::Note;
+use crate::Provenance;
+use crate::Restrictions;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,21 +10,20 @@ use std::sync::Arc;
 use lamma_domains::goal::{Content, GoalEntry};
 
 use super::goals::{kind, named_types};
+use crate::household::HouseholdRequest;
 use crate::household::built_in::caveats;
 use crate::household::built_in::descriptions::contradictions;
 use crate::household::built_in::nouns::nouns;
-use crate::household::built_in::parsed::Prohibition;
 use crate::household::built_in::robots::named_robots;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FORBIDDEN, in_words};
-use crate::household::{HouseholdRequest, Supplement};
 use crate::prompting::checks::Check;
 use crate::prompting::profile::Profile;
 use crate::reading::assumption::Assumption;
 use crate::text::quotations;
 use crate::world::completeness::{RESTORED, negations};
 use crate::world::dialogue::answers::split;
-use crate::{Answer, Ban, Decomposition, Offline, Request, Subtask};
+use crate::{Answer, Ban, Decomposition, Offline, Prohibition, Request, Subtask};
 
 /// A thing, and its state or place.
 type Goal = (String, String);
@@ -57,20 +59,24 @@ impl<'a> SecondReader<'a> {
             let model = self.model.clone().or_else(|| Offline::new().ok().map(Arc::new))?;
             let request = Request { assume: false, ..self.asked.request.clone() };
             let Answer::Understood(reading) = model.read_as_stated(&request) else { return None };
-            let is_doubt = |note: &String| {
-                matches!(Assumption::of(note), Some(Assumption::LeftOut | Assumption::Guessed))
-            };
-            (!reading.assumptions.iter().any(is_doubt)).then_some(reading)
+            let is_doubt = |note: &Note| matches!(note.kind, Some(Assumption::LeftOut | Assumption::Guessed));
+            let (restrictions, provenance) =
+                (Restrictions::of(self.asked.constraints), Provenance::default());
+            (!reading.assumptions.iter().any(is_doubt)).then_some(Decomposition {
+                restrictions,
+                provenance,
+                ..reading
+            })
         };
         self.reading.get_or_init(read).as_ref()
     }
 
     /// The same, unless it contradicts the room, or other readings are as good: those of a hint, or of "put it away".
     pub fn sure(&self) -> Option<&Decomposition> {
-        let is_open = |note: &String| match Assumption::decode(note) {
-            Some((Assumption::Hint | Assumption::Unused, _)) => true,
-            Some((Assumption::OpenChoice, taken)) => {
-                taken.split([' ', ',']).any(|word| self.room.kinds().any(|kind| kind == word))
+        let is_open = |note: &Note| match note.kind {
+            Some(Assumption::Hint | Assumption::Unused) => true,
+            Some(Assumption::OpenChoice) => {
+                note.text.split([' ', ',']).any(|word| self.room.kinds().any(|kind| kind == word))
             }
             _ => false,
         };
@@ -80,29 +86,24 @@ impl<'a> SecondReader<'a> {
     }
 
     /// The built-in model's remarks, if it reads the same mission. Then nothing is objected.
-    pub fn confirmation(&self, reading: &Decomposition, supplement: &Supplement) -> Option<Vec<String>> {
+    pub fn confirmation(&self, reading: &Decomposition) -> Option<Vec<Note>> {
         let (own, text) = (self.reading()?, &self.asked.request.instruction);
         // The network may pass over a clause that only negates, so there both readers could lose the same prohibition.
         let has_read_all = negations::count(text) == 0
             || quotations::clauses(text).len() == 1
             || self.asked.constraints.is_complete() && own.assumptions.is_empty();
-        let (bans, prohibitions) = self.lost(&own.bans, reading, supplement);
-        let is_same = bans.is_empty() && prohibitions.is_empty() && self.agree(own, reading, supplement);
-        let is_remark = |note: &&String| Assumption::of(note).is_none_or(|kind| !kind.narrows());
+        let (bans, prohibitions) = self.lost(&own.bans, reading);
+        let is_same = bans.is_empty() && prohibitions.is_empty() && self.agree(own, reading);
+        let is_remark = |note: &&Note| !note.narrows();
         (has_read_all && is_same).then(|| own.assumptions.iter().filter(is_remark).cloned().collect())
     }
 
     /// The built-in model's reading, if that is sure, and the answer lacks or contradicts a part of it. A small model may
     /// not add to it either.
-    pub fn rival(
-        &self,
-        reading: &Decomposition,
-        supplement: &Supplement,
-        profile: Profile,
-    ) -> Option<Decomposition> {
+    pub fn rival(&self, reading: &Decomposition, profile: Profile) -> Option<Decomposition> {
         let differs = |own: &&Decomposition| {
-            if self.includes(own, reading, supplement) {
-                profile == Profile::Small && Check::Additions.is_on() && !self.agree(own, reading, supplement)
+            if self.includes(own, reading) {
+                profile == Profile::Small && Check::Additions.is_on() && !self.agree(own, reading)
             } else {
                 Check::SecondReader.is_on()
             }
@@ -111,7 +112,7 @@ impl<'a> SecondReader<'a> {
     }
 
     /// The durations and repetitions that a reading lacks. No repair can add a duration, so only the user hears of them.
-    pub fn shortfalls(&self, reading: &Decomposition) -> Vec<String> {
+    pub(crate) fn shortfalls(&self, reading: &Decomposition) -> Vec<String> {
         let (text, answers) = split(&self.asked.request.instruction);
         // A repetition is spelt out by goals that later ones undo.
         let is_done_once = reading.subtasks.iter().all(|subtask| subtask.lasting);
@@ -120,18 +121,19 @@ impl<'a> SecondReader<'a> {
     }
 
     /// Adds the prohibitions that only the built-in model has read.
-    pub fn restore_prohibitions(&self, reading: &mut Decomposition, supplement: &mut Supplement) {
+    pub(crate) fn restore_prohibitions(&self, reading: &mut Decomposition) {
         if !Check::SecondReader.is_on() {
             return;
         }
         let (bans, prohibitions, note) = if let Some(own) = self.sure() {
-            let (bans, prohibitions) = self.lost(&own.bans, reading, supplement);
-            (bans, prohibitions, RESTORED.to_owned())
+            let (bans, prohibitions) = self.lost(&own.bans, reading);
+            (bans, prohibitions, Note::remark(RESTORED))
         } else {
             // The grammar has only fragments, so it yields where the answer forbids something about the same object.
-            let grammar = self.asked.constraints.without(&supplement.unused, self.asked.request);
+            let grammar = self.asked.constraints.without(&reading.provenance.unused, self.asked.request);
             let stated = reading.bans.iter().flat_map(|ban| ban.item.iter().chain([&ban.object]));
-            let stated = stated.chain(supplement.prohibitions.iter().flat_map(|it| it.args.iter().flatten()));
+            let stated = stated
+                .chain(reading.restrictions.prohibitions.iter().flat_map(|it| it.args.iter().flatten()));
             let stated = BTreeSet::from_iter(stated.map(|name| kind(name, &self.room)));
             // "But not the tomato, that goes on the plate" forbids nothing.
             let named = |text: &str| {
@@ -146,50 +148,38 @@ impl<'a> SecondReader<'a> {
                 ban.item.iter().chain([&ban.object]).all(|it| !excepted.contains(&kind(it, &self.room)))
             });
             bans.retain(|ban| !stated.contains(&kind(&ban.object, &self.room)));
-            (self.lost(&bans, reading, supplement).0, Vec::new(), Assumption::Guessed.encode(RESTORED))
+            (self.lost(&bans, reading).0, Vec::new(), Assumption::Guessed.note(RESTORED))
         };
-        let is_spelt_out =
-            |name: &String, robots: &[String]| self.is_off_limits(name, robots, reading, supplement);
+        let is_spelt_out = |name: &String, robots: &[String]| self.is_off_limits(name, robots, reading);
         let is_missed =
             bans.iter().any(|ban| !ban.item.iter().chain([&ban.object]).any(|it| is_spelt_out(it, &[])))
                 || prohibitions
                     .iter()
                     .any(|it| !it.args.iter().flatten().any(|name| is_spelt_out(name, &it.robots)));
         reading.bans.extend(bans);
-        supplement.prohibitions.extend(prohibitions);
+        reading.restrictions.prohibitions.extend(prohibitions);
         if is_missed {
             reading.assumptions.push(note);
-            supplement.is_completed_by_grammar = true;
+            reading.provenance.is_completed_by_grammar = true;
         }
     }
 
     /// Whether an answer forbids touching or using an object, to these robots or to all. The built-in model lists more skills
     /// for these verbs than an answer can, so its further prohibitions only spell out what the answer says.
-    fn is_off_limits(
-        &self,
-        name: &str,
-        robots: &[String],
-        reading: &Decomposition,
-        supplement: &Supplement,
-    ) -> bool {
+    fn is_off_limits(&self, name: &str, robots: &[String], reading: &Decomposition) -> bool {
         let is_it = |own: &String| own == name || own == self.room.kind_of(name);
         let is_banned = |skill: &&str| {
             let covers = |own: &Prohibition| {
                 own.skill == Some(*skill) && own.robots == robots && own.args.iter().flatten().any(is_it)
             };
             reading.bans.iter().any(|own| own.skill == *skill && own.item.is_none() && is_it(&own.object))
-                || supplement.prohibitions.iter().any(covers)
+                || reading.restrictions.prohibitions.iter().any(covers)
         };
         FORBIDDEN.iter().any(|(verb, skills)| ["touch", "use"].contains(verb) && skills.iter().all(is_banned))
     }
 
     /// Those of some bans, and of the grammar's other prohibitions, that a reading lacks.
-    fn lost(
-        &self,
-        bans: &[Ban],
-        reading: &Decomposition,
-        supplement: &Supplement,
-    ) -> (Vec<Ban>, Vec<Prohibition>) {
+    fn lost(&self, bans: &[Ban], reading: &Decomposition) -> (Vec<Ban>, Vec<Prohibition>) {
         let includes = |wide: &str, narrow: &str| {
             self.room.all(narrow).iter().all(|it| it.name == wide || it.kind == wide)
         };
@@ -207,10 +197,10 @@ impl<'a> SecondReader<'a> {
             let is_avoided =
                 |(_, object): &(_, String)| ban.skill == "PickupObject" && includes(&ban.object, object);
             reading.bans.iter().any(covers)
-                || supplement.prohibitions.iter().any(covers_all)
-                || supplement.avoided.iter().any(is_avoided)
+                || reading.restrictions.prohibitions.iter().any(covers_all)
+                || reading.restrictions.avoided.iter().any(is_avoided)
         };
-        let mut prohibitions = Supplement::of(self.asked.constraints).prohibitions;
+        let mut prohibitions = Restrictions::of(self.asked.constraints).prohibitions;
         prohibitions.retain(|read| {
             let covers = |own: &Prohibition| {
                 let binds_them =
@@ -223,13 +213,13 @@ impl<'a> SecondReader<'a> {
                         .enumerate()
                         .all(|(at, arg)| arg.is_none() || read.args.get(at) == Some(arg))
             };
-            !supplement.prohibitions.iter().any(covers)
+            !reading.restrictions.prohibitions.iter().any(covers)
         });
         (bans.iter().filter(|ban| !is_kept(ban)).cloned().collect(), prohibitions)
     }
 
     /// Whether a reading has the goals, the order, the robots and the deadline of the built-in model's `own`.
-    fn includes(&self, own: &Decomposition, reading: &Decomposition, supplement: &Supplement) -> bool {
+    fn includes(&self, own: &Decomposition, reading: &Decomposition) -> bool {
         let (all, lasting) = (self.goals(reading.subtasks.iter()), self.lasting(reading));
         // The built-in model may have lost the clause that undoes one of its goals.
         let may_pass = quotations::clauses(&self.asked.request.instruction).len() > self.lasting(own).len();
@@ -237,7 +227,8 @@ impl<'a> SecondReader<'a> {
             lasting.get(goal).or(all.get(goal).filter(|_| may_pass)) == Some(count)
         };
         let passing = self.goals(own.subtasks.iter().filter(|subtask| !subtask.lasting));
-        let mut deadlines = supplement.deadline.iter().chain(supplement.deadlines.values());
+        let mut deadlines =
+            reading.restrictions.deadline.iter().chain(reading.restrictions.deadlines.values());
         self.lasting(own).iter().all(is_kept)
             && passing.keys().all(|goal| goal.1 == "held" || all.contains_key(goal))
             && self.order(own).is_subset(&self.order(reading))
@@ -246,12 +237,12 @@ impl<'a> SecondReader<'a> {
     }
 
     /// Whether a reading includes the built-in model's `own`, and adds nothing.
-    fn agree(&self, own: &Decomposition, reading: &Decomposition, supplement: &Supplement) -> bool {
-        self.includes(own, reading, supplement)
+    fn agree(&self, own: &Decomposition, reading: &Decomposition) -> bool {
+        self.includes(own, reading)
             && self.lasting(own) == self.lasting(reading)
             && self.robots(own) == self.robots(reading)
-            && (self.asked.constraints.deadline.is_some() || !supplement.has_deadline())
-            && !self.forbids_unasked(own, reading, supplement)
+            && (self.asked.constraints.deadline.is_some() || !reading.restrictions.has_deadline())
+            && !self.forbids_unasked(own, reading)
     }
 
     fn lasting(&self, reading: &Decomposition) -> BTreeMap<Goal, usize> {
@@ -268,7 +259,7 @@ impl<'a> SecondReader<'a> {
     }
 
     /// Whether a reading restricts an object or a robot that the instruction gives no cause to.
-    fn forbids_unasked(&self, own: &Decomposition, reading: &Decomposition, supplement: &Supplement) -> bool {
+    fn forbids_unasked(&self, own: &Decomposition, reading: &Decomposition) -> bool {
         let request = self.asked.request;
         let restricts =
             !self.asked.constraints.prohibitions.is_empty() || negations::count(&request.instruction) > 0;
@@ -282,7 +273,7 @@ impl<'a> SecondReader<'a> {
         robots.extend(self.asked.constraints.prohibitions.iter().flat_map(|it| it.robots.clone()));
         let is_asked = |it: &Prohibition| restricts && it.robots.iter().all(|robot| robots.contains(robot));
         reading.bans.iter().any(|ban| !objects.contains(&kind(&ban.object, &self.room)))
-            || !supplement.prohibitions.iter().all(is_asked)
+            || !reading.restrictions.prohibitions.iter().all(is_asked)
     }
 
     /// The pairs of different things of which the first is dealt with before the second.

@@ -37,7 +37,7 @@ pub enum Stage {
 
 impl Stage {
     /// The name and the schema of its answer.
-    pub fn schema(self) -> (&'static str, Value) {
+    pub(crate) fn schema(self) -> (&'static str, Value) {
         let (name, lines) = match self {
             Stage::Decomposition => ("functions", 100),
             Stage::Coalitions => ("coalitions", 20),
@@ -83,7 +83,7 @@ impl Stage {
     }
 
     /// The prompt, after the answers to the stages before.
-    pub fn messages(self, request: &Request, [functions, reasoning]: &[String; 2]) -> Vec<Value> {
+    pub(crate) fn messages(self, request: &Request, [functions, reasoning]: &[String; 2]) -> Vec<Value> {
         let system = format!(
             "{} Answer with JSON: {{\"lines\": [LINE]}}\nSkills, each with an object: {}. PutObject also takes the \
              receptacle, and FillObject the liquid.\n{RULES}",

@@ -44,7 +44,7 @@ impl<'r> Steps<'r> {
         Steps { request, room, crews, robots, moved: BTreeMap::new(), steps: Vec::new() }
     }
 
-    pub fn finish(self) -> Result<Script, String> {
+    pub(crate) fn finish(self) -> Result<Script, String> {
         match self.steps.len() {
             0 => Err("the program never calls a skill: call each function with its robots".into()),
             1..=MOST_STEPS => Ok(Script { steps: self.steps }),
@@ -53,7 +53,7 @@ impl<'r> Steps<'r> {
     }
 
     /// Adds steps that have their own times. Those of a joint lift are taken as they are.
-    pub fn add_listed(&mut self, mut listed: Vec<ScriptStep>) -> Result<(), String> {
+    pub(crate) fn add_listed(&mut self, mut listed: Vec<ScriptStep>) -> Result<(), String> {
         listed.sort_by_key(|step| step.at);
         for round in listed.chunk_by(|one, other| one.at == other.at) {
             let now = self.robots.iter().map(|robot| robot.free_at).max().unwrap_or(0);

@@ -7,12 +7,10 @@
 
 use std::collections::BTreeMap;
 
-use lamma_chat::json::json_part;
 use lamma_chat::probability::Probabilities;
 use lamma_chat::repair::wrong_format;
 use lamma_pddl::ast::{Condition, Problem, Term, TypedName};
-use lamma_pddl::internal::{State, all, not};
-use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
+use lamma_pddl::{Name, Report, Source, State, all, check_problem, not, parse_condition};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
@@ -22,21 +20,20 @@ use super::objects::joined;
 use super::prompt::Prompt;
 use super::unkept::unkept;
 use super::verification::Trust;
+use crate::Note;
 use crate::prompting::checks::Check;
 use crate::prompting::doubts::{may_paraphrase, unsure};
-use crate::prompting::format::Format;
 use crate::prompting::schema::IMPOSSIBLE;
 use crate::reading::assumption::Assumption;
-use crate::world::Vocabulary;
 use crate::world::built_in::grammar::extent::extend_as_stated;
 use crate::world::built_in::grammar::modifiers::{Modifier, Reach, Said};
 use crate::world::completeness::{Account, Checked, Role, negations};
-use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
 use crate::world::meaning::{Draft, MOST_GOALS, Meaning, Wanted};
 use crate::world::same_robot::Robots;
 use crate::world::words::words;
+use crate::world::{Interpretation, Vocabulary};
 
 /// The most leaves that a condition may have once its quantifiers are written out.
 const MOST_LEAVES: usize = 64 * MOST_GOALS;
@@ -69,7 +66,7 @@ struct Step {
     within: Option<f64>,
     allocated: Vec<String>,
     then: bool,
-    /// A key of earlier releases, whose cassettes have it.
+    /// No prompt asks for it, but recorded answers may have it.
     never: Vec<Fact>,
 }
 
@@ -332,12 +329,8 @@ impl Prompt<'_> {
         text: &str,
         probabilities: &Probabilities,
         trust: Trust,
-    ) -> Result<Checked<Ranked>, Vec<String>> {
-        let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
-        let body = &match self.is_legacy() {
-            true => body.to_owned(),
-            false => self.expanded(text).map_err(|error| vec![error])?.to_string(),
-        };
+    ) -> Result<Checked<Interpretation>, Vec<String>> {
+        let body = &self.expanded(text).map_err(|error| vec![error])?.to_string();
         let mut answer: Answer = serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
         answer.tidy();
         let (mut draft, mut errors) = (Draft::default(), Vec::new());
@@ -375,10 +368,10 @@ impl Prompt<'_> {
         }
         let mut checked = self.conclude(draft, &answer, probabilities, trust);
         match &mut checked.answer {
-            Ranked::Understood(meaning) => self.assign_robots(meaning),
-            Ranked::Clarify(_, readings) => readings.iter_mut().for_each(|it| self.assign_robots(it)),
+            Interpretation::Understood(meaning) => self.assign_robots(meaning),
+            Interpretation::Clarify(_, readings) => readings.iter_mut().for_each(|it| self.assign_robots(it)),
         }
-        if matches!(checked.answer, Ranked::Understood(_)) {
+        if matches!(checked.answer, Interpretation::Understood(_)) {
             checked.doubts.extend(self.full_list(text));
         }
         Ok(checked)
@@ -398,56 +391,51 @@ impl Prompt<'_> {
         answer: &Answer,
         probabilities: &Probabilities,
         trust: Trust,
-    ) -> Checked<Ranked> {
+    ) -> Checked<Interpretation> {
         let mut partial = draft.meaning.clone();
-        partial.assumptions.extend(draft.gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
-        match draft.finish(self.request, String::new).into() {
-            Ranked::Understood(mut meaning) => {
+        partial.assumptions.extend(draft.gaps.iter().map(|gap| Assumption::LeftOut.note(gap)));
+        match draft.finish(self.request, String::new) {
+            Interpretation::Understood(mut meaning) => {
                 let account = answer.account(&meaning);
                 let mut doubts = Vec::new();
-                if !self.is_legacy() {
-                    let mut used = account.used.clone();
-                    used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
-                    let unrequested =
-                        Check::Unrequested.run(|| self.unrequested(&meaning, &used, &answer.unused, trust));
-                    let mut notes = Vec::from_iter(self.open_choice(&meaning));
-                    notes.extend(self.unchecked(&meaning, probabilities));
-                    if may_paraphrase(self.style, probabilities) {
-                        notes
-                            .extend(unrequested.iter().map(|it| Assumption::Guessed.encode(it.assumption())));
-                    } else {
-                        doubts.extend(unrequested.iter().map(|it| it.doubt()));
-                    }
-                    if answer.unclear.is_empty() {
-                        let mut goals = answer.steps.iter().flat_map(|step| &step.goal);
-                        let is_conditional = goals.any(|it| it.pddl().contains("(imply"));
-                        let lost =
-                            Check::Unkept.run(|| unkept(self, &meaning, &answer.unused, is_conditional));
-                        if self.style.is_large() {
-                            notes.extend(
-                                lost.iter()
-                                    .map(|doubt| format!("check the chat model's interpretation: {doubt}")),
-                            );
-                        } else {
-                            doubts.extend(lost);
-                        }
-                    }
-                    // No schema forces a large model's commands, so an unlikely one matters only where no words support it.
-                    if !self.style.is_large() || !unrequested.is_empty() {
-                        doubts.extend(unsure(probabilities, |entry| self.needed_probability(entry, trust)));
-                    }
-                    meaning.assumptions.extend(notes);
+                let mut used = account.used.clone();
+                used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
+                let unrequested =
+                    Check::Unrequested.run(|| self.unrequested(&meaning, &used, &answer.unused, trust));
+                let mut notes = Vec::from_iter(self.open_choice(&meaning));
+                notes.extend(self.unchecked(&meaning, probabilities).map(Note::remark));
+                if may_paraphrase(self.profile, probabilities) {
+                    notes.extend(unrequested.iter().map(|it| Assumption::Guessed.note(it.assumption())));
+                } else {
+                    doubts.extend(unrequested.iter().map(|it| it.doubt()));
                 }
+                if answer.unclear.is_empty() {
+                    let mut goals = answer.steps.iter().flat_map(|step| &step.goal);
+                    let is_conditional = goals.any(|it| it.pddl().contains("(imply"));
+                    let lost = Check::Unkept.run(|| unkept(self, &meaning, &answer.unused, is_conditional));
+                    if self.profile.is_large() {
+                        notes.extend(lost.iter().map(|doubt| {
+                            Note::remark(format!("check the chat model's interpretation: {doubt}"))
+                        }));
+                    } else {
+                        doubts.extend(lost);
+                    }
+                }
+                // No schema forces a large model's commands, so an unlikely one matters only where no words support it.
+                if !self.profile.is_large() || !unrequested.is_empty() {
+                    doubts.extend(unsure(probabilities, |entry| self.needed_probability(entry, trust)));
+                }
+                meaning.assumptions.extend(notes);
                 let omissions = complete(self, &mut meaning, account, &answer.unused, &answer.unclear, trust);
                 Checked {
-                    answer: Ranked::Understood(meaning),
+                    answer: Interpretation::Understood(meaning),
                     omissions: Check::Accounting.run(|| omissions),
                     doubts,
                 }
             }
-            Ranked::Clarify(question, _) => {
+            Interpretation::Clarify(question, _) => {
                 let is_usable = (1..=MOST_GOALS).contains(&partial.steps.len());
-                Checked::whole(Ranked::offering(question, is_usable.then_some(partial)))
+                Checked::whole(Interpretation::offering(question, is_usable.then_some(partial)))
             }
         }
     }
@@ -473,7 +461,7 @@ impl Prompt<'_> {
         let robots = self.bound(self.robots(&step.robots)?);
         let allocated = if self.allocates { self.robots(&step.allocated)? } else { Vec::new() };
         if step.goal.is_empty() && step.never.is_empty() {
-            draft.meaning.assumptions.push(format!("\"{text}\" asks for nothing"));
+            draft.meaning.assumptions.push(Note::remark(format!("\"{text}\" asks for nothing")));
         }
         for fact in &step.never {
             let is_general = fact.args().first().is_some_and(|arg| is_variable(arg));
@@ -482,7 +470,7 @@ impl Prompt<'_> {
         let goals: Vec<Condition> =
             step.goal.iter().map(|fact| self.condition(fact)).collect::<Result<_, _>>()?;
         for (_, chosen) in step.goal.iter().zip(&goals).filter(|(fact, _)| fact.count.is_some()) {
-            draft.meaning.assumptions.push(Assumption::OpenChoice.encode(format!("{chosen} taken")));
+            draft.meaning.assumptions.push(Assumption::OpenChoice.note(format!("{chosen} taken")));
         }
         let is_repeated = |(at, goal): &(usize, &Condition)| {
             matches!(goal, Condition::Exists(..)) && goals[..*at].contains(goal)
@@ -520,7 +508,7 @@ impl Prompt<'_> {
         let is_theirs = |it: Literal<'_>| {
             robots.iter().any(|robot| is_feasible(vocabulary, self.request.facts, it, Some(robot)))
         };
-        let is_named = !self.is_legacy() && !robots.is_empty() && !self.state().holds(&goal);
+        let is_named = !robots.is_empty() && !self.state().holds(&goal);
         if is_named && literals(&goal).into_iter().any(|it| is_anybodys(it) && !is_theirs(it)) {
             draft.gaps.push(format!("\"{text}\" ({} cannot do that)", joined(&robots)));
         }
@@ -541,14 +529,18 @@ impl Prompt<'_> {
     /// instruction may describe them in words that only the model knows.
     fn bound(&self, robots: Vec<Name>) -> Vec<Name> {
         let named = Vec::from_iter(robots.iter().filter(|robot| self.named.objects.contains(robot)).cloned());
-        if self.style.is_large() || self.named.describes_robots || named.is_empty() { robots } else { named }
+        if self.profile.is_large() || self.named.describes_robots || named.is_empty() {
+            robots
+        } else {
+            named
+        }
     }
 
     fn never(&self, never: &Never, draft: &mut Draft) -> Result<(), String> {
         let (vocabulary, robots) = (self.request.vocabulary, self.robots(&never.robots)?);
         if never.is_widened {
             let note = format!("{} is excluded from all the work in that sentence", joined(&robots));
-            draft.meaning.assumptions.push(Assumption::Widened.encode(note));
+            draft.meaning.assumptions.push(Assumption::Widened.note(note));
         }
         never.facts.iter().try_for_each(|fact| self.forbid(&never.text, fact, &robots, draft))?;
         for Pattern { action, args } in &never.actions {
@@ -609,7 +601,7 @@ impl Prompt<'_> {
                         draft
                             .meaning
                             .assumptions
-                            .push(Assumption::Widened.encode(format!("{case}, for all robots")));
+                            .push(Assumption::Widened.note(format!("{case}, for all robots")));
                     }
                     draft.meaning.invariants.push(not(all(fluent.into_iter().cloned())));
                 }
@@ -622,9 +614,7 @@ impl Prompt<'_> {
     fn condition(&self, fact: &Fact) -> Result<Condition, String> {
         let is_predicate =
             |name: &str| self.request.vocabulary.domain.predicates.iter().any(|it| it.name == name);
-        if let Some(entry) = &fact.entry
-            && self.style.format == Format::Current
-        {
+        if let Some(entry) = &fact.entry {
             let is_verb =
                 self.goals.commands.iter().any(|(it, _)| it.verb.eq_ignore_ascii_case(&fact.predicate));
             if !is_predicate(&fact.predicate) || is_verb && self.checked(&fact.pddl()).is_err() {

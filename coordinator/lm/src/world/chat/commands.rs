@@ -72,12 +72,12 @@ impl Command {
     }
 
     /// The command with the types of its slots.
-    pub fn form(&self) -> String {
+    pub(crate) fn form(&self) -> String {
         self.text(&Vec::from_iter(self.slots.iter().map(|(_, param)| type_of(param).to_uppercase())))
     }
 
     /// Its atom with these terms for its slots.
-    pub fn atom_of(&self, terms: &[Term]) -> Atom {
+    pub(crate) fn atom_of(&self, terms: &[Term]) -> Atom {
         let bound = |term: &Term| {
             let at = self.slots.iter().position(|(_, param)| Term::Variable(param.name.clone()) == *term);
             at.map_or(term, |at| &terms[at]).clone()
@@ -96,14 +96,14 @@ impl Command {
         joined(words(name.as_str()).into_iter().map(|it| it.text).filter(|it| it != "is"))
     }
 
-    pub fn asks_for(&self, (atom, value): Literal<'_>) -> bool {
+    pub(crate) fn asks_for(&self, (atom, value): Literal<'_>) -> bool {
         let mut pairs = self.atom.args.iter().zip(&atom.args);
         (&atom.predicate, value) == (&self.atom.predicate, self.value)
             && pairs.all(|(own, given)| own == given || matches!(own, Term::Variable(_)))
     }
 
     /// Whether the same objects may fill the slots of both.
-    pub fn overlaps(&self, other: &Command, vocabulary: &Vocabulary) -> bool {
+    pub(crate) fn overlaps(&self, other: &Command, vocabulary: &Vocabulary) -> bool {
         let mut pairs = self.slots.iter().zip(&other.slots);
         self.slots.len() == other.slots.len()
             && pairs.all(|((_, one), (_, other))| {

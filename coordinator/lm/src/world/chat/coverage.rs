@@ -57,18 +57,16 @@ pub fn complete(
     // The unclear clauses are reported as ignored already, so they count as accounted for.
     account.list(unclear, request.instruction, &object, &named);
 
-    if !prompt.is_legacy() {
-        account.used.extend(describing(prompt, meaning));
-        // The read-back shows them like those that the model has listed.
-        let reasons = if trust == Trust::Verified && is_complaint(prompt, meaning) {
-            Vec::from_iter(prompt.negations.iter().map(|it| request.instruction[it.bytes.clone()].to_owned()))
-        } else {
-            reasons(prompt, meaning)
-        };
-        let new = reasons.iter().filter(|words| unused.iter().all(|it| !it.contains(words.as_str())));
-        meaning.unused.extend(new.map(|words| format!("\"{words}\"")));
-        account.quote(reasons);
-    }
+    account.used.extend(describing(prompt, meaning));
+    // The read-back shows them like those that the model has listed.
+    let reasons = if trust == Trust::Verified && is_complaint(prompt, meaning) {
+        Vec::from_iter(prompt.negations.iter().map(|it| request.instruction[it.bytes.clone()].to_owned()))
+    } else {
+        reasons(prompt, meaning)
+    };
+    let new = reasons.iter().filter(|words| unused.iter().all(|it| !it.contains(words.as_str())));
+    meaning.unused.extend(new.map(|words| format!("\"{words}\"")));
+    account.quote(reasons);
 
     let (texts, mut found) = (texts_in_force(request), Vec::new());
     for (at, &text) in texts.iter().enumerate() {

@@ -125,7 +125,7 @@ pub struct Time {
 
 impl Time {
     /// The objects that its sentence names.
-    pub fn about(&self, request: &WorldRequest<'_>) -> BTreeSet<Name> {
+    pub(crate) fn about(&self, request: &WorldRequest<'_>) -> BTreeSet<Name> {
         let text = request.instruction;
         request.vocabulary.objects_named(request.facts, &text[sentence(text, self.bytes.start)])
     }

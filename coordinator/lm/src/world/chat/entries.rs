@@ -75,13 +75,13 @@ impl Prompt<'_> {
     fn entry(&self, given: &Value) -> Value {
         let Some(text) = given.as_str().map(str::trim) else { return given.clone() };
         let offered = self.modifiers.iter().find(|(own, _)| own.eq_ignore_ascii_case(text));
-        let is_open = self.style.is_large() && self.goals.parse(text).is_none();
+        let is_open = self.profile.is_large() && self.goals.parse(text).is_none();
         let any = || is_open.then(|| self.any_modifier(text)).flatten();
         offered.map(|(_, entry)| entry.clone()).or_else(any).unwrap_or_else(|| given.clone())
     }
 
     /// The answer in its full form, or what is wrong with it. Entries that have that form stay as they are.
-    pub fn expanded(&self, text: &str) -> Result<Value, String> {
+    pub(crate) fn expanded(&self, text: &str) -> Result<Value, String> {
         let body = json_part(text).ok_or("the answer contains no JSON object")?;
         let answer = serde_json::from_str::<Map<String, Value>>(body);
         let mut answer = Value::Object(answer.map_err(wrong_format)?);
@@ -95,7 +95,7 @@ impl Prompt<'_> {
         };
         entries.dedup_by(|one, other| one == other && one.as_str().is_some_and(|it| !is_choice(it)));
         // Where a small model puts an entry is corrected by the words of the instruction. A large model is taken at its word.
-        let (clauses, is_small) = (self.clauses(), !self.style.is_large());
+        let (clauses, is_small) = (self.clauses(), !self.profile.is_large());
         // A modifier qualifies the end of the list `last`. At the start and after "then", it is kept for the `next` step.
         let (mut last, mut next, mut clause) = (None, json!({}), "");
         let (mut deadlines, said) = (Vec::new(), self.request.instruction);

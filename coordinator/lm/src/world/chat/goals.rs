@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term, TypedName};
-use lamma_pddl::internal::not;
+use lamma_pddl::{Name, not};
 
 use super::arguments::{Argument, Arguments, Meant};
 use super::commands::{Command, commands};
@@ -85,7 +84,7 @@ impl Goals {
     }
 
     /// The goals whose arguments' ranks multiply to at most `budget`, unless they are too many.
-    pub fn within(&self, budget: usize) -> Option<Vec<String>> {
+    pub(crate) fn within(&self, budget: usize) -> Option<Vec<String>> {
         let mut texts = Vec::new();
         self.commands.iter().for_each(|(command, slots)| add_texts(command, &[], slots, budget, &mut texts));
         (texts.len() <= MOST_OFFERED).then_some(texts)
@@ -104,7 +103,7 @@ impl Goals {
             .find_map(|it| if let Meant::Some(count, _) = it { Some(*count) } else { None })
     }
 
-    pub fn parse(&self, text: &str) -> Option<(&Command, Vec<&Meant>)> {
+    pub(crate) fn parse(&self, text: &str) -> Option<(&Command, Vec<&Meant>)> {
         self.commands.iter().find_map(|(command, slots)| {
             let mut rests = [&command.verb]
                 .into_iter()

@@ -84,12 +84,12 @@ impl<'a> Map<'a> {
         }
     }
 
-    pub fn is_place(&self, object: &Name) -> bool {
+    pub(crate) fn is_place(&self, object: &Name) -> bool {
         self.lanes.contains_key(object)
     }
 
     /// Where an object is, itself or with what carries it.
-    pub fn place_of(&self, object: &Name) -> Option<&'a Name> {
+    pub(crate) fn place_of(&self, object: &Name) -> Option<&'a Name> {
         let itself = |name: &Name| self.lanes.get_key_value(name).map(|(place, _)| *place);
         let holders = |name: &Name| self.holders.get(name).into_iter().flatten().copied();
         // What has facts with several places, such as a level, is at none of them.
@@ -101,7 +101,7 @@ impl<'a> Map<'a> {
     }
 
     /// The length of the shortest way to each place that can be reached, whatever stands in it now.
-    pub fn distances(&self, start: &'a Name) -> BTreeMap<&'a Name, f64> {
+    pub(crate) fn distances(&self, start: &'a Name) -> BTreeMap<&'a Name, f64> {
         let (mut found, mut open) = (BTreeMap::new(), BinaryHeap::from([Reverse((0u64, start))]));
         while let Some(Reverse((length, place))) = open.pop() {
             if !found.contains_key(place) {

@@ -24,7 +24,7 @@ impl Prompt<'_> {
     pub(super) fn offered_modifiers(&self) -> Vec<Modifier> {
         let vocabulary = self.request.vocabulary;
         let amounts = self.amounts(MOST).into_iter().map(|(text, goal)| (text, json!({"pddl": goal})));
-        if self.style.is_large() {
+        if self.profile.is_large() {
             return amounts.collect();
         }
         let mut bounds = vec![("then".to_owned(), json!({"then": true}))];

@@ -13,9 +13,8 @@ use super::goals::Goals;
 use super::objects::{Distinction, joined, shown, type_of};
 use super::state::{ShownState, StateView, grouped};
 use super::{cues, domain};
-use crate::prompting::format::Format;
 use crate::prompting::order;
-use crate::prompting::profile::Style;
+use crate::prompting::profile::Profile;
 use crate::text::language::foreign;
 use crate::world::built_in::grammar::mentions::{Mention, Sense, mentions};
 use crate::world::built_in::grammar::modifiers::modifiers;
@@ -54,7 +53,7 @@ pub struct Prompt<'a> {
     pub allocates: bool,
     /// The model is scored alone, so the grammar's reading has no part in the checks.
     pub is_scored: bool,
-    pub style: Style,
+    pub profile: Profile,
 }
 
 pub(super) fn signature(name: &Name, params: &[TypedName]) -> String {
@@ -62,13 +61,10 @@ pub(super) fn signature(name: &Name, params: &[TypedName]) -> String {
 }
 
 impl<'a> Prompt<'a> {
-    pub fn new(request: &'a WorldRequest<'a>, allocates: bool, is_scored: bool, style: Style) -> Self {
+    pub fn new(request: &'a WorldRequest<'a>, allocates: bool, is_scored: bool, profile: Profile) -> Self {
         let mut named = grammar::named(request);
         // The grammar takes "pH" for two words.
-        let mixed = request
-            .instruction
-            .split(|c: char| !c.is_alphabetic())
-            .filter(|it| style.format >= Format::V7 && stems(it).len() > 1);
+        let mixed = request.instruction.split(|c: char| !c.is_alphabetic()).filter(|it| stems(it).len() > 1);
         named.objects.extend(mixed.filter_map(|it| {
             Some(request.vocabulary.objects.types.get_key_value(&Name::new(it))?.0.clone())
         }));
@@ -87,18 +83,13 @@ impl<'a> Prompt<'a> {
             named,
             allocates,
             is_scored,
-            style,
+            profile,
         };
         Self { modifiers: prompt.offered_modifiers(), ..prompt }
     }
 
-    /// Whether the answer is from a cassette that is older than commands, and is checked as it was then.
-    pub fn is_legacy(&self) -> bool {
-        self.style.format < Format::V7
-    }
-
-    pub fn state_view(&self) -> StateView<'_> {
-        StateView { request: self.request, named: &self.named.objects, style: self.style }
+    pub(crate) fn state_view(&self) -> StateView<'_> {
+        StateView { request: self.request, named: &self.named.objects, profile: self.profile }
     }
 
     pub(super) fn names_in(&self, text: &str) -> BTreeSet<Name> {
@@ -125,7 +116,7 @@ impl<'a> Prompt<'a> {
     /// What changes least comes first, so that servers can cache it. But the examples follow a whole state: with that between them
     /// and the instruction, a small model forgets their form.
     pub fn messages(&self, objections: &[String]) -> Vec<Value> {
-        let is_large = self.style.is_large();
+        let is_large = self.profile.is_large();
         let mut lines = if is_large { self.full_format() } else { vec![TASK.to_owned()] };
         if self.allocates {
             lines.push(ALLOCATE.to_owned());
@@ -168,7 +159,7 @@ impl<'a> Prompt<'a> {
     /// The instruction, after what the model is told for it alone.
     fn question(&self, state: &StateView<'_>) -> Vec<String> {
         let WorldRequest { vocabulary, instruction, .. } = *self.request;
-        let is_small = !self.style.is_large();
+        let is_small = !self.profile.is_large();
         let mut lines = if !is_small || self.allocates || cues::speaks_of_distance(instruction) {
             state.surroundings()
         } else {

@@ -14,6 +14,7 @@ use super::prompt::Prompt;
 use super::verbs::is_said;
 use super::verification::Trust;
 use super::wording::{Wording, objects};
+use crate::Note;
 use crate::prompting::doubts::TRANSLATED;
 use crate::reading::assumption::Assumption;
 use crate::text::language::foreign;
@@ -115,15 +116,13 @@ impl Prompt<'_> {
     }
 
     /// The note on a model's own choice for "two of the totes". A proof about those two is none about the instruction.
-    pub(super) fn open_choice(&self, meaning: &Meaning) -> Option<String> {
+    pub(super) fn open_choice(&self, meaning: &Meaning) -> Option<Note> {
         let (_, words) = cues::count(&self.mentions, self.request.instruction)?;
-        let is_noted =
-            meaning.assumptions.iter().any(|note| Assumption::of(note) == Some(Assumption::OpenChoice));
+        let is_noted = meaning.assumptions.iter().any(|note| note.kind == Some(Assumption::OpenChoice));
         let has_chosen =
             meaning.steps.iter().any(|step| matches!(step.goal, Condition::Atom(_) | Condition::Not(_)));
-        (has_chosen && !is_noted).then(|| {
-            Assumption::OpenChoice.encode(format!("the chat model chose the objects for \"{words}\""))
-        })
+        (has_chosen && !is_noted)
+            .then(|| Assumption::OpenChoice.note(format!("the chat model chose the objects for \"{words}\"")))
     }
 
     /// The note on a translation, or on work for which the instruction has no known word. For a small model, reliable
@@ -131,7 +130,7 @@ impl Prompt<'_> {
     pub(super) fn unchecked(&self, meaning: &Meaning, probabilities: &Probabilities) -> Option<String> {
         let text = self.request.instruction;
         let verb = || Some(&self.wanted(meaning).find(|it| self.is_unsaid_work(it))?.verb);
-        let note = match self.style.is_large() {
+        let note = match self.profile.is_large() {
             true if foreign(text).is_some() => TRANSLATED.to_owned(),
             true => format!("\"{}\" is how the chat model interpreted the request", verb()?),
             false if probabilities.is_reliable() => return None,

@@ -7,7 +7,6 @@ use serde_json::{Value, json};
 use super::domain::OBJECTS_PER_TYPE;
 use super::prompt::{CONDITIONS, EXTENT, Prompt};
 use crate::prompting::doubts;
-use crate::prompting::format::Format;
 use crate::prompting::schema::{IMPOSSIBLE, defined, list, name_among, object, one_of, text};
 use crate::text::quotations;
 
@@ -23,7 +22,7 @@ const ENTRIES: &str = r#""robots", "within" and "after" (numbers of commands) qu
 
 impl Prompt<'_> {
     pub fn schema(&self) -> Value {
-        if self.style.is_large() { self.open_schema() } else { self.closed_schema() }
+        if self.profile.is_large() { self.open_schema() } else { self.closed_schema() }
     }
 
     fn most_entries(&self) -> usize {
@@ -32,7 +31,7 @@ impl Prompt<'_> {
 
     /// The doubt about an answer whose list the schema may have cut.
     pub(super) fn full_list(&self, answer: &str) -> Option<String> {
-        if self.style.is_large() || self.style.format < Format::Current {
+        if self.profile.is_large() {
             return None;
         }
         let answer: Value = serde_json::from_str(json_part(answer)?).ok()?;

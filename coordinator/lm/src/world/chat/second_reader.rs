@@ -3,11 +3,11 @@
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
-use lamma_pddl::internal::not;
+use lamma_pddl::{Name, not};
 
 use super::coverage::texts_in_force;
+use crate::Note;
 use crate::prompting::checks::Check;
 use crate::prompting::profile::Profile;
 use crate::reading::assumption::Assumption;
@@ -33,7 +33,7 @@ pub struct SecondReader<'a> {
 }
 
 fn has(meaning: &Meaning, kind: Assumption) -> bool {
-    meaning.assumptions.iter().any(|note| Assumption::of(note) == Some(kind))
+    meaning.assumptions.iter().any(|note| note.kind == Some(kind))
 }
 
 fn covers(wide: &Forbidden, narrow: &Forbidden) -> bool {
@@ -105,13 +105,13 @@ impl<'a> SecondReader<'a> {
     }
 
     /// Whether the grammar accounts for every word, and reads the same mission. Then nothing is objected.
-    pub fn confirms(&self, meaning: &Meaning) -> bool {
+    pub(crate) fn confirms(&self, meaning: &Meaning) -> bool {
         // The grammar may find that a negation forbids nothing, so one beside other clauses needs its prohibition.
         let text = self.request.instruction;
         let is_whole = |own: &&Meaning| {
             let explains_one = !own.forbidden.is_empty() || quotations::clauses(text).len() == 1;
             negations::count(text) <= usize::from(explains_one)
-                && own.assumptions.iter().all(|note| Assumption::of(note).is_some())
+                && own.assumptions.iter().all(|note| note.kind.is_some())
         };
         // A goal that holds already counts too, since a plan without it could undo it.
         let goals = |it: &Meaning| it.steps.iter().filter(|step| step.goal != Condition::TRUE).count();
@@ -141,7 +141,7 @@ impl<'a> SecondReader<'a> {
     }
 
     /// Adds the prohibitions that only the grammar has read. False if there are none.
-    pub fn restore_prohibitions(&self, meaning: &mut Meaning) -> bool {
+    pub(crate) fn restore_prohibitions(&self, meaning: &mut Meaning) -> bool {
         let ((bans, invariants), is_exact) = match self.sure() {
             Some(own) => (lost(own, meaning, self.request.vocabulary), !has(own, Assumption::Widened)),
             None => {
@@ -154,9 +154,9 @@ impl<'a> SecondReader<'a> {
         meaning.forbidden.extend(bans);
         meaning.invariants.extend(invariants);
         meaning.assumptions.push(if is_exact {
-            RESTORED.to_owned()
+            Note::remark(RESTORED.to_owned())
         } else {
-            Assumption::Guessed.encode(RESTORED)
+            Assumption::Guessed.note(RESTORED)
         });
         true
     }
@@ -212,10 +212,10 @@ impl<'a> SecondReader<'a> {
     /// With `any_objects`, the grammar has chosen among objects, and the model may choose others.
     fn compare(&self, own: &Meaning, meaning: &Meaning, any_objects: bool) -> Comparison {
         let named = self.request.vocabulary.objects_named(self.request.facts, self.request.instruction);
-        let choices =
-            own.assumptions.iter().filter(|note| Assumption::of(note) == Some(Assumption::OpenChoice));
-        let taken =
-            BTreeSet::from_iter(choices.flat_map(|note| note.split([' ', ',', '(', ')'])).map(Name::new));
+        let choices = own.assumptions.iter().filter(|note| note.kind == Some(Assumption::OpenChoice));
+        let taken = BTreeSet::from_iter(
+            choices.flat_map(|note| note.text.split([' ', ',', '(', ')'])).map(Name::new),
+        );
         let fixed = &named - &taken;
         // A robot in the goal itself is bound whether or not it is named for it.
         let robots = |step: &Step| {

@@ -8,7 +8,7 @@ use lamma_pddl::{Name, TimedLiteral};
 use super::map::Map;
 use super::objects::{Distinction, joined, shown, type_of};
 use super::relevance::{self, Entry};
-use crate::prompting::profile::{FACT_BYTES, Style, fitting};
+use crate::prompting::profile::{FACT_BYTES, Profile, fitting};
 use crate::world::dialogue::reader::understood;
 use crate::world::effects::is_static;
 use crate::world::{Vocabulary, WorldRequest};
@@ -36,7 +36,7 @@ pub struct ShownState {
 pub struct StateView<'a> {
     pub request: &'a WorldRequest<'a>,
     pub named: &'a BTreeSet<Name>,
-    pub style: Style,
+    pub profile: Profile,
 }
 
 impl StateView<'_> {
@@ -52,7 +52,7 @@ impl StateView<'_> {
             is_static(&vocabulary.domain, name)
                 && vocabulary.timed.iter().all(|it| it.atom.predicate != **name)
         });
-        if self.style.is_large() && listed(&all).len() <= FACT_BYTES {
+        if self.profile.is_large() && listed(&all).len() <= FACT_BYTES {
             let (constant, present): (Vec<_>, Vec<_>) =
                 all.into_iter().partition(|it| fixed.contains(&it.0.predicate));
             let present =
@@ -74,7 +74,7 @@ impl StateView<'_> {
         let is_relevant = |name: &Name| is_waypoint(name) && relevant.contains(name);
         all.retain(|entry| !is_detail(entry) || entry.0.args.iter().any(is_relevant));
 
-        let is_large = self.style.is_large();
+        let is_large = self.profile.is_large();
         let omitted =
             (is_large && !map.links.is_empty()).then(|| "The map is too large to be listed.".to_owned());
         let mut constant = Vec::new();

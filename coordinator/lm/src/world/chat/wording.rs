@@ -6,9 +6,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term, TypedName};
-use lamma_pddl::internal::terms;
+use lamma_pddl::{Name, terms};
 
 use super::arguments::numbers;
 use super::prompt::Prompt;
@@ -62,7 +61,7 @@ impl<'a> Wording<'a> {
     }
 
     /// The phrases that name nothing here. The answer has the `quantities`, which are therefore no labels.
-    pub fn absent(&self, quantities: &BTreeSet<usize>) -> Vec<Absent> {
+    pub(crate) fn absent(&self, quantities: &BTreeSet<usize>) -> Vec<Absent> {
         let (mut found, mut is_reason) = (Vec::<Absent>::new(), false);
         for (at, mention) in self.mentions.iter().enumerate() {
             found.extend(self.absent_condition(at));
@@ -196,7 +195,7 @@ impl<'a> Wording<'a> {
     }
 
     /// Whether a clause begins like a command, perhaps with an unknown verb: "nourish the goat".
-    pub fn has_imperative(&self) -> bool {
+    pub(crate) fn has_imperative(&self) -> bool {
         self.mentions.windows(2).enumerate().any(|(at, pair)| {
             let next = &pair[1];
             let has_object = next.word.is(DEFINITE)
@@ -217,7 +216,7 @@ impl<'a> Wording<'a> {
 
     /// The first goal with an object that no words lead to. Objects are taken as implied only if `may_imply`: beside an
     /// absent one, they may stand in for that.
-    pub fn unsupported<'g>(&self, goals: &[&'g Condition], may_imply: bool) -> Option<&'g Condition> {
+    pub(crate) fn unsupported<'g>(&self, goals: &[&'g Condition], may_imply: bool) -> Option<&'g Condition> {
         // "Do the same with the other one"
         if !self.is_foreign && self.mentions.iter().all(|it| it.sense == Sense::Known) {
             return goals.iter().copied().find(|goal| objects(goal).any(|it| !self.is_alone(it)));
@@ -246,7 +245,7 @@ impl<'a> Wording<'a> {
 
     /// Whether unknown words may stand for the objects of a single goal that are not named: "the big pot" for a cauldron. An
     /// object that is only numbered has no other words.
-    pub fn may_paraphrase(&self, goals: &[&Condition]) -> bool {
+    pub(crate) fn may_paraphrase(&self, goals: &[&Condition]) -> bool {
         let [goal @ (Condition::Atom(_) | Condition::Not(_))] = goals else { return false };
         let all = BTreeSet::from_iter(objects(goal));
         let labelled = self.labelled(&all);

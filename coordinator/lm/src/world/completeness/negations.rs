@@ -35,7 +35,7 @@ pub struct Negation {
 
 impl Negation {
     /// `excepted` are its objects that have goals of their own, and `named` those of the whole text.
-    pub fn fits(
+    pub(crate) fn fits(
         &self,
         role: Role,
         names: &BTreeSet<Name>,

@@ -4,11 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
-use lamma_pddl::internal::{ground, not, terms, with_object};
+use lamma_pddl::{Name, ground, not, terms, with_object};
 
-use super::Ranked;
+use super::Interpretation;
 use crate::world::effects::{achievable, literals};
 use crate::world::meaning::step;
 use crate::world::words::words;
@@ -66,7 +65,7 @@ fn substituted(last: &Meaning, old: &Name, new: &BTreeSet<Name>) -> Meaning {
 
 /// The last mission for other objects. They take the place of an object of their type; if that leaves a choice, leaves out
 /// steps, or a prohibition is about that object, the result is a question.
-pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>) -> Ranked {
+pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>) -> Interpretation {
     let vocabulary = request.vocabulary;
     let types =
         |name: &Name| vocabulary.objects.types.get(name).into_iter().flatten().collect::<BTreeSet<_>>();
@@ -86,9 +85,12 @@ pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>
     let is_restricted =
         banned.chain(last.invariants.iter().flat_map(objects_in)).any(|name| old.contains(name));
     let names = Vec::from_iter(new.iter().map(Name::as_str)).join(" and ");
-    match Ranked::asking(format!("Which part of the last mission should I repeat for {names}?"), readings) {
-        Ranked::Clarify(_, mut readings) if readings.len() == 1 && is_covered && !is_restricted => {
-            Ranked::Understood(readings.remove(0))
+    match Interpretation::asking(
+        format!("Which part of the last mission should I repeat for {names}?"),
+        readings,
+    ) {
+        Interpretation::Clarify(_, mut readings) if readings.len() == 1 && is_covered && !is_restricted => {
+            Interpretation::Understood(readings.remove(0))
         }
         question => question,
     }
@@ -102,7 +104,7 @@ pub fn back(
     last: &Meaning,
     origins: &BTreeSet<GroundAtom>,
     named: Option<&BTreeSet<Name>>,
-) -> Ranked {
+) -> Interpretation {
     let domain = &request.vocabulary.domain;
     let mut goals: Vec<Condition> = Vec::new();
     let mut is_sure = true;
@@ -138,15 +140,18 @@ pub fn back(
     let meaning = Meaning { steps: goals.into_iter().map(step).collect(), ..Meaning::default() };
     let restricted = Meaning { steps: meaning.steps.clone(), extent: meaning.extent, ..last.clone() };
     if meaning.steps.is_empty() {
-        Ranked::asking("As far as I know, the last mission moved nothing. What should be done?", Vec::new())
+        Interpretation::asking(
+            "As far as I know, the last mission moved nothing. What should be done?",
+            Vec::new(),
+        )
     } else if !is_sure {
-        Ranked::asking(
+        Interpretation::asking(
             "I do not know everything that the last mission changed. Is this what you mean?",
             vec![restricted, meaning],
         )
     } else if restricted != meaning {
-        Ranked::asking("Do the last mission's prohibitions still apply?", vec![restricted, meaning])
+        Interpretation::asking("Do the last mission's prohibitions still apply?", vec![restricted, meaning])
     } else {
-        Ranked::Understood(meaning)
+        Interpretation::Understood(meaning)
     }
 }

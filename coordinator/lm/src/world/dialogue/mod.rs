@@ -1,7 +1,7 @@
 //! What surrounds the reading of one instruction: the readings that a question offers, answers to it, and sentences that
 //! refer to an earlier mission.
 //!
-//! A *reading* is a candidate [`Meaning`] of an instruction. This file defines [`Ranked`], which the grammar
+//! A *reading* is a candidate [`Meaning`] of an instruction. This file defines [`Interpretation`], which the grammar
 //! and chat models return to the coordinator.
 
 pub mod answers;
@@ -12,24 +12,15 @@ pub mod reader;
 mod shortfalls;
 pub mod turn;
 
-use lamma_pddl::Name;
+use crate::Note;
 
 use super::meaning::MOST_READINGS;
-use super::{Forbidden, Interpretation, Meaning, Step};
+use super::{Interpretation, Meaning, Step};
 use crate::Clarification;
 
-/// An interpretation, and the readings that its question offers.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Ranked {
-    /// Act on this.
-    Understood(Meaning),
-    /// Ask first. The readings are ordered, the likeliest first.
-    Clarify(Clarification, Vec<Meaning>),
-}
-
-impl Ranked {
+impl Interpretation {
     /// A question that offers these readings, without repetitions.
-    pub fn offering(question: Clarification, readings: impl IntoIterator<Item = Meaning>) -> Self {
+    pub(crate) fn offering(question: Clarification, readings: impl IntoIterator<Item = Meaning>) -> Self {
         let mut distinct: Vec<Meaning> = Vec::new();
         for reading in readings {
             if !distinct.iter().any(|known| known.is_same_mission(&reading)) {
@@ -39,39 +30,19 @@ impl Ranked {
                 break;
             }
         }
-        Ranked::Clarify(question, distinct)
+        Interpretation::Clarify(question, distinct)
     }
 
     /// A question that is not about particular words.
-    pub fn asking(question: impl Into<String>, readings: Vec<Meaning>) -> Self {
+    pub(crate) fn asking(question: impl Into<String>, readings: Vec<Meaning>) -> Self {
         Self::offering(Clarification { question: question.into(), ..Clarification::default() }, readings)
     }
 
     /// Adds a remark about the language model itself, such as that it has failed.
     pub(crate) fn note(&mut self, note: String) {
         match self {
-            Ranked::Understood(meaning) => meaning.assumptions.insert(0, note),
-            Ranked::Clarify(question, _) => question.not_understood.insert(0, note),
-        }
-    }
-}
-
-#[doc(hidden)]
-impl From<Interpretation> for Ranked {
-    fn from(interpretation: Interpretation) -> Self {
-        match interpretation {
-            Interpretation::Understood(meaning) => Ranked::Understood(meaning),
-            Interpretation::Clarify(question) => Ranked::Clarify(question, Vec::new()),
-        }
-    }
-}
-
-#[doc(hidden)]
-impl From<Ranked> for Interpretation {
-    fn from(ranked: Ranked) -> Self {
-        match ranked {
-            Ranked::Understood(meaning) => Interpretation::Understood(meaning),
-            Ranked::Clarify(question, _) => Interpretation::Clarify(question),
+            Interpretation::Understood(meaning) => meaning.assumptions.insert(0, Note::remark(note)),
+            Interpretation::Clarify(question, _) => question.not_understood.insert(0, note),
         }
     }
 }
@@ -93,9 +64,4 @@ impl Meaning {
             && self.invariants == other.invariants
             && self.extent == other.extent
     }
-}
-
-/// A pattern of forbidden actions.
-pub fn forbidden(action: Name, args: Vec<Option<Name>>) -> Forbidden {
-    Forbidden::new(action, args)
 }

@@ -1,39 +1,39 @@
 //! The built-in reader of other worlds.
 
-use super::Ranked;
+use super::Interpretation;
 use super::answers::{completions, split};
-use crate::Clarification;
-use crate::internal::{Heard, read};
 use crate::world::built_in::proposer::{Proposal, propose};
 use crate::world::{Meaning, WorldRequest};
+use crate::{Clarification, Heard, read};
 
 /// Reads an instruction, with the answers to questions about it.
-pub fn rank(request: &WorldRequest<'_>) -> Ranked {
+pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
     let (instruction, answers) = split(request.instruction);
-    let Some(last) = answers.last() else { return rank_alone(request) };
+    let Some(last) = answers.last() else { return interpret_alone(request) };
     let is_named = |text: &str| !request.vocabulary.objects_named(request.facts, text).is_empty();
     for group in completions(request.instruction, &is_named) {
         let readings = group.iter().filter_map(|text| understood(request, text)).collect();
-        match Ranked::asking(format!("Where does \"{last}\" belong?"), readings) {
-            Ranked::Clarify(_, readings) if readings.is_empty() => {}
-            Ranked::Clarify(_, mut readings) if readings.len() == 1 || request.assume => {
-                return Ranked::Understood(readings.remove(0));
+        match Interpretation::asking(format!("Where does \"{last}\" belong?"), readings) {
+            Interpretation::Clarify(_, readings) if readings.is_empty() => {}
+            Interpretation::Clarify(_, mut readings) if readings.len() == 1 || request.assume => {
+                return Interpretation::Understood(readings.remove(0));
             }
             question => return question,
         }
     }
     // A long answer is taken for a new instruction, and a short one for a part that has not helped.
     let is_new = 2 * last.len() > instruction.len();
-    let mut ranked = rank(&WorldRequest { instruction: if is_new { last } else { instruction }, ..*request });
+    let mut interpretation =
+        interpret(&WorldRequest { instruction: if is_new { last } else { instruction }, ..*request });
     if !is_new {
-        ranked.note(format!("the answer \"{last}\" is not enough to complete the instruction"));
+        interpretation.note(format!("the answer \"{last}\" is not enough to complete the instruction"));
     }
-    ranked
+    interpretation
 }
 
-fn rank_alone(request: &WorldRequest<'_>) -> Ranked {
+fn interpret_alone(request: &WorldRequest<'_>) -> Interpretation {
     match read(request) {
-        Heard::Sure(mission) => Ranked::Understood(mission),
+        Heard::Sure(mission) => Interpretation::Understood(mission),
         Heard::Unsure(question) => {
             with_proposals(request, question.clarification, question.readings, question.is_no_command)
         }
@@ -46,18 +46,18 @@ fn with_proposals(
     question: Clarification,
     own: Vec<Meaning>,
     is_no_command: bool,
-) -> Ranked {
+) -> Interpretation {
     if is_no_command || request.vocabulary.is_for_rule {
-        return Ranked::offering(question, own);
+        return Interpretation::offering(question, own);
     }
     let mut proposals = propose(request, &|text| understood(request, text));
     if request.assume && proposals.first().is_some_and(Proposal::may_be_assumed) {
-        return Ranked::Understood(proposals.remove(0).meaning);
+        return Interpretation::Understood(proposals.remove(0).meaning);
     }
     let ranks = own.into_iter().enumerate().chain(proposals.into_iter().map(|it| it.meaning).enumerate());
     let mut readings = Vec::from_iter(ranks);
     readings.sort_by_key(|(rank, _)| *rank);
-    Ranked::offering(question, readings.into_iter().map(|(_, reading)| reading))
+    Interpretation::offering(question, readings.into_iter().map(|(_, reading)| reading))
 }
 
 /// The meaning of another text, if the grammar is sure of it.

@@ -1,39 +1,40 @@
 //! Completes any model's reading of an instruction with its *extent*: how often the mission is done, and how
 //! long its robots stay. Words of that kind which cannot be honoured are *shortfalls*, and the user is told
-//! of them. The coordinator calls [`Ranked::extended`] on a model's result.
+//! of them. The coordinator calls [`Interpretation::extended`] on a model's result.
 
-use super::Ranked;
+use super::Interpretation;
 use super::answers::split;
 use super::reader::understood;
 use crate::Clarification;
+use crate::Note;
 use crate::reading::assumption::Assumption;
 use crate::world::built_in::grammar::extent::{Shortfalls, extend};
 use crate::world::{Meaning, WorldRequest};
 
-impl Ranked {
+impl Interpretation {
     /// Gives each meaning its extent, and lists the shortfalls among its assumptions. A meaning with a
     /// shortfall that needs the user's consent becomes a question that offers it.
     #[must_use]
-    pub fn extended(self, request: &WorldRequest<'_>) -> Ranked {
+    pub fn extended(self, request: &WorldRequest<'_>) -> Interpretation {
         let (_, answers) = split(request.instruction);
         // An answer that is a new instruction takes the words before it back.
         let new = answers.last().copied().filter(|answer| understood(request, answer).is_some());
         let request = &WorldRequest { instruction: new.unwrap_or(request.instruction), ..*request };
         match self {
-            Ranked::Understood(mut meaning) => {
+            Interpretation::Understood(mut meaning) => {
                 let gaps = note(&mut meaning, request);
                 if gaps.is_empty() || request.assume {
-                    return Ranked::Understood(meaning);
+                    return Interpretation::Understood(meaning);
                 }
                 let question = format!("I cannot act on {}. What should be done?", gaps.join("; "));
                 let asked = Clarification { question, not_understood: gaps, ..Clarification::default() };
-                Ranked::Clarify(asked, vec![meaning])
+                Interpretation::Clarify(asked, vec![meaning])
             }
-            Ranked::Clarify(question, mut readings) => {
+            Interpretation::Clarify(question, mut readings) => {
                 for reading in &mut readings {
                     note(reading, request);
                 }
-                Ranked::Clarify(question, readings)
+                Interpretation::Clarify(question, readings)
             }
         }
     }
@@ -43,7 +44,9 @@ impl Ranked {
 fn note(meaning: &mut Meaning, request: &WorldRequest<'_>) -> Vec<String> {
     let Shortfalls { mut gaps, notes } = extend(request, meaning);
     meaning.extent.drop_single_turn();
-    gaps.retain(|gap| !meaning.assumptions.iter().any(|known| known.ends_with(gap)));
-    meaning.assumptions.extend(gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)).chain(notes));
+    gaps.retain(|gap| !meaning.assumptions.iter().any(|known| known.text.ends_with(gap)));
+    meaning.assumptions.extend(
+        gaps.iter().map(|gap| Assumption::LeftOut.note(gap)).chain(notes.into_iter().map(Note::remark)),
+    );
     gaps
 }

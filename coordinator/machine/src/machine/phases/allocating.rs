@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lamma_lm::internal::Rejection;
+use lamma_lm::Rejection;
 use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_planning::auction::{Planned, Request, Scope};
@@ -13,8 +13,8 @@ use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
 use lamma_planning::plan::given::GIVEN;
-use lamma_protocol::internal::Entry;
 use lamma_protocol::message::EventKind;
+use lamma_protocol::record::Entry;
 
 use crate::baselines::combiner::combined_without_model;
 use crate::language::question::Question;
@@ -69,7 +69,6 @@ impl Coordinator {
             kept: self.mission.kept.clone(),
             running: self.running_steps(),
             may_resume,
-            is_frozen: self.options.has_frozen_repairs(),
             routed: if may_resume { self.mission.kept.clone() } else { Vec::new() },
             may_withhold: self.fleet.policy.plans_by_itself,
             declined_goals: self.mission.declined_goals.clone(),

@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 
 use lamma_planning::auction::{Addressed, Auction, Progress, Request, Stage};
 use lamma_planning::mission::result::DeviationCode;
-use lamma_protocol::internal::{Answer, Entry, Order};
-use lamma_protocol::message::Package;
+use lamma_protocol::message::{Answer, Order, Package};
+use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::machine::phase::{Awaited, Bidding, CancelOnDrop, Phase};
-use crate::machine::work::WorkKind;
+use crate::machine::work::Work;
 use crate::machine::{Coordinator, Objective};
 
 /// How long a robot may plan for one round, at least.
@@ -44,7 +44,7 @@ impl Coordinator {
             None => Auction::new(request, cancel.0.clone()),
         };
         let stage_log = auction.stage_log();
-        let job = self.hand_out(WorkKind::Resume(auction, Vec::new()));
+        let job = self.hand_out(Work::Resume(auction, Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));
         let bidding = Bidding {
             stage,
@@ -82,7 +82,7 @@ impl Coordinator {
                 self.put_phase(Phase::Bidding(bidding));
             }
             Progress::Stage(auction, stage) => {
-                bidding.awaited = Awaited::Worker(self.hand_out(WorkKind::Resume(auction, Vec::new())));
+                bidding.awaited = Awaited::Worker(self.hand_out(Work::Resume(auction, Vec::new())));
                 if std::mem::replace(&mut bidding.stage, stage) == stage {
                     return self.put_phase(Phase::Bidding(bidding));
                 }
@@ -104,8 +104,8 @@ impl Coordinator {
         let mut orders: BTreeMap<AgentId, Vec<Package>> =
             asked_before.map(|agent| (agent, Vec::new())).collect();
         let mut ids = Vec::with_capacity(calls.len());
-        for (member, problem) in calls {
-            let package = Coordinator::package(problem, bidding.round);
+        for (member, call) in calls {
+            let package = Package::new(call, bidding.round);
             let agent = AgentId(member as u16);
             ids.push((agent, package.id));
             orders.entry(agent).or_default().push(package);
@@ -113,11 +113,6 @@ impl Coordinator {
         }
         orders.into_iter().for_each(|(agent, packages)| self.direct(agent, Order::Plan(packages)));
         ids
-    }
-
-    /// A call is named by its content: a restarted coordinator must not take the answer to another call for this one's.
-    pub(crate) fn package(problem: String, round: u32) -> Package {
-        Package { id: PackageId(crc32fast::hash(problem.as_bytes()).wrapping_add(round)), problem }
     }
 
     pub(crate) fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&Answer> {
@@ -141,7 +136,7 @@ impl Coordinator {
         bidding.awaited = match bidding.awaited {
             Awaited::Bids { auction, calls, .. } if bidding.answered == calls.len() => {
                 let bids = calls.iter().filter_map(|call| self.bid(call).cloned()).collect();
-                Awaited::Worker(self.hand_out(WorkKind::Resume(auction, bids)))
+                Awaited::Worker(self.hand_out(Work::Resume(auction, bids)))
             }
             other => other,
         };

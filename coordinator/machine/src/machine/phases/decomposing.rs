@@ -2,15 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::internal::StandIn;
+use lamma_lm::StandIn;
 use lamma_pddl::ast::{Action, Condition, Domain, Effect, GroundAtom};
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::bans::{Ban, in_words};
 use lamma_planning::mission::method::Steps;
-use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::same_robot::is_open;
-use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::mission::understand::{MissionSpec, Understood};
 use lamma_planning::plan::team_plan::world_state;
 use lamma_protocol::message::EventKind;
 
@@ -79,7 +78,7 @@ impl Coordinator {
         details.read_back = None;
         match interpreted.understood {
             Understood::Yes(understanding) => {
-                self.take_up(understanding.into(), interpreted.read_back, &interpreted.implied_bans);
+                self.take_up(understanding, interpreted.read_back, &interpreted.implied_bans);
                 self.plan_understood();
             }
             Understood::Ask(clarification) => {
@@ -129,7 +128,6 @@ impl Coordinator {
     }
 
     /// The read-back of a goal that was given in PDDL.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_read_back(mut self, text: Option<String>) -> Self {
         let known = &mut self.mission.details.understood.read_back;

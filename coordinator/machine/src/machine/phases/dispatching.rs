@@ -8,9 +8,8 @@ use lamma_planning::mission::deadlines::late;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::allocation::Allocation;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
-use lamma_protocol::StepIndex;
-use lamma_protocol::internal::{Order, counted};
-use lamma_protocol::message::EventKind;
+use lamma_protocol::message::{EventKind, Order};
+use lamma_protocol::{StepIndex, counted};
 
 use crate::machine::Coordinator;
 use crate::machine::phase::{Following, Phase};

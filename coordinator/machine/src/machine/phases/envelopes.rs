@@ -9,10 +9,9 @@ use lamma_planner::WorldState;
 use lamma_planner::timed::{TimedAction, TimedInterpreter};
 use lamma_planning::mission::result::DeviationCode;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
-use lamma_protocol::internal::{Step, counted, encloses_steps};
-use lamma_protocol::message::{Act, EventKind};
+use lamma_protocol::message::{Act, EventKind, Step};
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::{AgentId, StepIndex, counted, encloses_steps};
 
 use crate::machine::{Coordinator, Recovery};
 

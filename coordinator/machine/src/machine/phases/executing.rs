@@ -11,9 +11,8 @@ use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::{ActionResult, OutcomeKind};
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
-use lamma_protocol::internal::{Cause, Refusal, Setback, Step};
-use lamma_protocol::message::{Act, EventKind};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::message::{Act, Cause, EventKind, Refusal, Step};
+use lamma_protocol::{AgentId, Setback, StepIndex};
 use lamma_structure::requirements;
 
 use crate::machine::Coordinator;

@@ -6,12 +6,13 @@ use lamma_pddl::Name;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_planning::mission::deadlines::late;
 use lamma_planning::mission::result::{
-    ActionResult, DeviationCode, FullResult, GoalResult, Metrics, OutcomeKind, PlanResult, Reference,
-    RunResult, SubtaskResult, UnderstoodResult,
+    ActionResult, DeviationCode, GoalResult, Metrics, OutcomeKind, PlanResult, Reference, RunResult,
+    SubtaskResult, UnderstoodResult,
 };
+use lamma_planning::mission::result::{Details, PlanDetails, UnderstoodDetails};
 use lamma_planning::mission::understand::ScoreGoal;
-use lamma_protocol::internal::{Order, is_channel};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::message::Order;
+use lamma_protocol::{AgentId, StepIndex, is_channel};
 use lamma_structure::Objective;
 
 use crate::machine::Coordinator;
@@ -55,15 +56,16 @@ impl Coordinator {
             self.remark(format!("preferences given up: {}", given_up.join(", ")));
         }
         self.enter(Phase::Finished);
-        let result = self.build_result(kind, reason, ask);
+        let mut result = self.build_result(kind, reason, ask);
         self.write_outcome(&result);
         self.mission.details.understood.ignored =
             self.mission.understanding.iter().flat_map(|u| u.ignored()).collect();
         let metric = self.final_metric(&constraints).filter(|_| self.mission.first_plan.is_some());
         self.mission.details.plan.cost =
             metric.and_then(|metric| Objective::value(&metric, &self.final_state(), result.plan.makespan));
-        let mut result = FullResult::from(result);
-        result.details = self.mission.details.clone();
+        let Details { plan, understood, deviations, tidy } = self.mission.details.clone();
+        (result.plan.details, result.understood.details) = (plan, understood);
+        (result.deviations, result.tidy) = (deviations, tidy);
         self.mission.result = serde_json::to_string(&result).ok();
         for agent in (0..self.outbox.directives.agents() as u16).map(AgentId) {
             self.direct(agent, Order::Leave);
@@ -128,6 +130,9 @@ impl Coordinator {
             faults: self.mission.faults.clone(),
             recoveries: self.mission.recoveries.clone(),
             clarification,
+            deviations: Vec::new(),
+            tidy: None,
+            is_interrupted: false,
         }
     }
 
@@ -219,6 +224,7 @@ impl Coordinator {
             makespan: if self.config.solve_only { self.plan_makespan() } else { executed },
             makespan_lower_bound: self.mission.lower_bound.unwrap_or(0.0),
             actions,
+            details: PlanDetails::default(),
         }
     }
 
@@ -239,6 +245,7 @@ impl Coordinator {
         UnderstoodResult {
             subtasks: subtasks.collect(),
             assumptions: understanding.assumptions.iter().map(ToString::to_string).collect(),
+            details: UnderstoodDetails::default(),
         }
     }
 }

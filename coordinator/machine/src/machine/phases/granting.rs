@@ -10,7 +10,8 @@ use lamma_planning::auction::KeptStep;
 use lamma_planning::mission::method::Steps;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
-use lamma_protocol::internal::{Cause, Entry};
+use lamma_protocol::message::Cause;
+use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
 use crate::language::confirmation::Confirmation;

@@ -7,7 +7,7 @@ use lamma_planning::mission::method::Steps;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::allocation::{Allocation, PackageSpec};
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::Refusal;
+use lamma_protocol::message::Refusal;
 
 use crate::baselines::written::{NotWritten, WriteInput, Written, WrittenPlan};
 use crate::language::question::Question;

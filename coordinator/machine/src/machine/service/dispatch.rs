@@ -11,9 +11,8 @@ use lamma_planning::mission::Mission;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::AllocationRule;
 use lamma_planning::plan::stages::PlanningStage;
-use lamma_protocol::internal::{Answer, Entry, Order};
-use lamma_protocol::message::{Act, Package};
-use lamma_protocol::record::{Gate, Plan, PlannedStep};
+use lamma_protocol::message::{Act, Answer, Order, Package};
+use lamma_protocol::record::{Entry, Gate, Plan, PlannedStep};
 use lamma_protocol::{AgentId, Epoch, PackageId, StepIndex};
 use lamma_rolling::{Committed, Semantics};
 
@@ -159,9 +158,9 @@ impl Service {
     pub fn call(&mut self, calls: &[Addressed], round: u32) -> Vec<(AgentId, PackageId)> {
         let mut orders: BTreeMap<AgentId, Vec<Package>> = BTreeMap::new();
         let mut ids = Vec::new();
-        for (member, problem) in calls {
+        for (member, call) in calls {
             let agent = AgentId(*member as u16);
-            let package = Coordinator::package(problem.clone(), round);
+            let package = Package::new(call.clone(), round);
             ids.push((agent, package.id));
             orders.entry(agent).or_default().push(package);
         }

@@ -21,13 +21,14 @@ use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::goal_facts::GoalFacts;
-use lamma_protocol::internal::{Entry, Input, OperatorInput, Output, Refusal};
-use lamma_protocol::{AgentId, Epoch, Tick};
+use lamma_protocol::message::{OperatorInput, Refusal};
+use lamma_protocol::record::Entry;
+use lamma_protocol::{AgentId, Epoch, Input, Output, Tick};
 
 use crate::fleet::policy::Policy;
 use crate::machine::Coordinator;
 use crate::machine::state::MissionState;
-use crate::machine::work::{Work, WorkDone};
+use crate::machine::work::{Done, Work};
 
 pub use crate::fleet::members::Members;
 pub use queries::{Activity, Envelopes};
@@ -136,12 +137,12 @@ impl Service {
         self.state.core.set_now(now);
     }
 
-    pub fn input(&mut self, input: Input<'_, WorkDone>) {
+    pub fn input(&mut self, input: Input<'_, Done>) {
         self.state.core.input(self.state.core.now, input);
     }
 
     pub fn next_output(&mut self) -> Option<Output<Work>> {
-        self.state.core.next_output()
+        self.state.core.outbox.outputs.pop_front()
     }
 
     /// Adds an entry to the run's record.

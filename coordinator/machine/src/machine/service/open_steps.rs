@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom};
-use lamma_planner::internal::compares;
 use lamma_planner::interpreter::Outcome;
-use lamma_planner::{GroundCondition, WorldState};
+use lamma_planner::{GroundCondition, WorldState, compares};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Act;

@@ -16,9 +16,9 @@ use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::Cut;
 use lamma_planning::plan::team_plan::TeamPlan;
 use lamma_planning::team::Team;
-use lamma_protocol::internal::{OperatorInput, Step, encloses_steps, is_channel};
+use lamma_protocol::message::{OperatorInput, Step};
 use lamma_protocol::status::Attempt;
-use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
+use lamma_protocol::{AgentId, Epoch, StepIndex, Tick, encloses_steps, is_channel};
 use lamma_structure::energy::EnergyPolicy;
 
 use super::ServiceView;

@@ -2,11 +2,10 @@
 
 use std::cell::LazyCell;
 
-use lamma_pddl::internal::substitute;
-use lamma_pddl::{Name, parse_condition};
+use lamma_pddl::{Name, parse_condition, substitute};
 use lamma_planner::WorldState;
 use lamma_planning::mission::bans::Ban;
-use lamma_protocol::internal::{Argument, MonitorRecord, Prohibition};
+use lamma_protocol::{Argument, MonitorRecord, Prohibition};
 use lamma_rolling::Restraints;
 
 use super::ServiceView;

@@ -28,7 +28,7 @@ pub(crate) struct Barred {
 
 impl Barred {
     /// Whether a member's plan has a barred step. It would do the same harm in a bid for any lot.
-    pub fn refuses(&self, member: usize, acts: &[GroundAct]) -> bool {
+    pub(crate) fn refuses(&self, member: usize, acts: &[GroundAct]) -> bool {
         let has_step = |bar: &Bar| {
             acts.iter().any(|act| act.action == bar.act.action && act.args.get(1..) == bar.act.args.get(1..))
         };
@@ -36,7 +36,7 @@ impl Barred {
     }
 
     /// Whether a member is kept out of the coalitions for a sub-goal.
-    pub fn excludes(&self, member: usize, subgoal: usize) -> bool {
+    pub(crate) fn excludes(&self, member: usize, subgoal: usize) -> bool {
         self.idle.contains(&member)
             || self.bars.iter().any(|bar| bar.members.contains(&member) && bar.subgoals.contains(&subgoal))
     }

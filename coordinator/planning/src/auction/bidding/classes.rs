@@ -118,7 +118,7 @@ impl Classes {
 
     /// The profile of a bid that starts in `state`. Its job proper begins with the first step, other than a move, that
     /// handles an object of the first of the `subjects` that any step handles.
-    pub fn profile(
+    pub(crate) fn profile(
         &mut self,
         model: &Model,
         state: &WorldState,
@@ -170,19 +170,19 @@ impl Classes {
     }
 
     /// Whether the member has the skills and traits that the bid relies on.
-    pub fn suits(&self, model: &Model, profile: &Profile, member: usize) -> bool {
+    pub(crate) fn suits(&self, model: &Model, profile: &Profile, member: usize) -> bool {
         let has = |need: &Literal| self.traits[member].facts.binary_search(&need.atom).is_ok() == need.holds;
         profile.needs.iter().all(has)
             && profile.actions.iter().all(|action| model.team.members[member].can(action))
     }
 
     /// Whether speed, payload and other static numbers are the same.
-    pub fn same_numbers(&self, a: usize, b: usize) -> bool {
+    pub(crate) fn same_numbers(&self, a: usize, b: usize) -> bool {
         self.traits[a].numbers == self.traits[b].numbers
     }
 
     /// How long the job takes a robot of which these facts hold.
-    pub fn estimate(&mut self, profile: &Profile, own: &[GroundAtom]) -> f64 {
+    pub(crate) fn estimate(&mut self, profile: &Profile, own: &[GroundAtom]) -> f64 {
         self.graphs[self.graph[profile.bidder]].between(own, &profile.entry) + profile.core
     }
 }

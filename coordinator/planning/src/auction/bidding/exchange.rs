@@ -9,8 +9,7 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 
-use lamma_protocol::internal::Answer;
-use lamma_protocol::message::PlanResult;
+use lamma_protocol::message::{Answer, Call, PlanResult};
 
 use super::stage_log::StageLog;
 use crate::plan::lots::Lot;
@@ -22,8 +21,8 @@ use crate::plan::own_methods::Withheld;
 /// stack for every `.await`. Over many layers that takes megabytes. So each layer returns one of these instead.
 pub(crate) type Course<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// A member, and the text of a call to it.
-pub type Addressed = (usize, String);
+/// A member, and a call to it.
+pub type Addressed = (usize, Call);
 
 /// What the auction is busy with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,12 +73,12 @@ impl Exchange {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub fn replace(&self, round: Option<Round>) -> Option<Round> {
+    pub(crate) fn replace(&self, round: Option<Round>) -> Option<Round> {
         std::mem::replace(&mut self.shared().round, round)
     }
 
     /// From now on, a call to a member goes to the robot with this number in the team.
-    pub fn set_addresses(&self, addresses: Vec<usize>) {
+    pub(crate) fn set_addresses(&self, addresses: Vec<usize>) {
         self.shared().addresses = addresses;
     }
 
@@ -87,20 +86,20 @@ impl Exchange {
         self.shared().addresses.get(member).copied().unwrap_or(member)
     }
 
-    pub fn assign(&self, lot: &Lot, assigned: Decision) {
+    pub(crate) fn assign(&self, lot: &Lot, assigned: Decision) {
         self.shared().assigned.insert((lot.subgoal, lot.goal.to_string()), assigned);
     }
 
     /// Whether the user's allocator has fixed the order of any lots.
-    pub fn is_ordered(&self) -> bool {
+    pub(crate) fn is_ordered(&self) -> bool {
         self.shared().assigned.values().flatten().any(|assigned| assigned.turn.is_some())
     }
 
-    pub fn assigned_count(&self) -> usize {
+    pub(crate) fn assigned_count(&self) -> usize {
         self.shared().assigned.len()
     }
 
-    pub fn assigned(&self, lot: &Lot) -> Option<Decision> {
+    pub(crate) fn assigned(&self, lot: &Lot) -> Option<Decision> {
         self.shared().assigned.get(&(lot.subgoal, lot.goal.to_string())).copied()
     }
 
@@ -109,27 +108,27 @@ impl Exchange {
         self.shared().stage_log.method_failure.get_or_init(|| why);
     }
 
-    pub fn failure(&self) -> Option<String> {
+    pub(crate) fn failure(&self) -> Option<String> {
         self.shared().stage_log.method_failure.get().cloned()
     }
 
-    pub fn stage_log(&self) -> StageLog {
+    pub(crate) fn stage_log(&self) -> StageLog {
         self.shared().stage_log.clone()
     }
 
     /// The answers, in the order of the calls.
-    pub async fn ask(&self, calls: Vec<Addressed>) -> Vec<Answer> {
+    pub(crate) async fn ask(&self, calls: Vec<Addressed>) -> Vec<Answer> {
         if calls.is_empty() {
             return Vec::new();
         } else if let Some(why) = self.failure() {
             return vec![Answer::new(PlanResult::GaveUp(why)); calls.len()];
         }
-        let calls = calls.into_iter().map(|(member, text)| (self.address(member), text)).collect();
+        let calls = calls.into_iter().map(|(member, call)| (self.address(member), call)).collect();
         self.pause(Round::Calls(calls)).await
     }
 
     /// Says what the auction does from now on.
-    pub async fn enter(&self, stage: Stage) {
+    pub(crate) async fn enter(&self, stage: Stage) {
         self.pause(Round::Stage(stage)).await;
     }
 

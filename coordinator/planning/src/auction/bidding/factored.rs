@@ -2,17 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use lamma_bidding::Call;
+use lamma_bidding::Terms;
 use lamma_bidding::schema::{atoms, named_objects};
 use lamma_pddl::Name;
+use lamma_pddl::ast::Problem;
 use lamma_pddl::ast::{Condition, GroundAtom, Init};
 use lamma_pddl::multi_agent::{Part, own_name};
+use lamma_pddl::{parse_condition, parse_effect};
 use lamma_planner::GroundAct;
+use lamma_protocol::message::Call;
 
 use crate::plan::model::Model;
 
-/// The text of the call without what the agent does not know; `None` if it cannot even be told the goal.
-pub(super) fn call_text(model: &Model, part: &Part, mut call: Call) -> Option<String> {
+/// The call without what the agent does not know; `None` if it cannot even be told the goal.
+pub(super) fn call(model: &Model, part: &Part, mut terms: Terms, mut problem: Problem) -> Option<Call> {
     let agent = part.agent.as_str();
     let own = |name: &Name| Name::new(own_name(name.as_str(), agent));
     let objects: BTreeSet<&Name> = part.objects.iter().map(|object| &object.name).collect();
@@ -29,19 +32,31 @@ pub(super) fn call_text(model: &Model, part: &Part, mut call: Call) -> Option<St
             && fact.args.iter().all(|arg| objects.contains(&own(arg)))
             && !(of_another && part.private_predicates.contains(&predicate))
     };
-    if !knows(&call.problem.goal) {
+    if !knows(&problem.goal) {
         return None;
     }
-    let shown: BTreeSet<Name> = call.problem.objects.iter().map(|object| own(&object.name)).collect();
-    call.problem.objects =
-        part.objects.iter().filter(|object| shown.contains(&object.name)).cloned().collect();
-    call.problem.init.retain(|(Init::Fact(atom) | Init::Value(atom, _))| sees(atom));
-    call.terms.required.retain(|(_, condition)| knows(condition));
-    let ends_word = |c: char| c == ')' || c.is_whitespace();
-    let text = call.to_string();
-    let words =
-        text.split_inclusive(ends_word).map(|word| word.split_at(word.trim_end_matches(ends_word).len()));
-    Some(words.flat_map(|(word, end)| [own_name(word, agent), end]).collect())
+    let shown: BTreeSet<Name> = problem.objects.iter().map(|object| own(&object.name)).collect();
+    problem.objects = part.objects.iter().filter(|object| shown.contains(&object.name)).cloned().collect();
+    problem.init.retain(|(Init::Fact(atom) | Init::Value(atom, _))| sees(atom));
+    terms.required.retain(|(_, condition)| knows(condition));
+    let in_own_names = |text: &str| {
+        let ends_word = |c: char| c == ')' || c.is_whitespace();
+        let words =
+            text.split_inclusive(ends_word).map(|word| word.split_at(word.trim_end_matches(ends_word).len()));
+        String::from_iter(words.flat_map(|(word, end)| [own_name(word, agent), end]))
+    };
+    for (action, condition) in &mut terms.required {
+        (*action, *condition) = (own(action), parse_condition(&in_own_names(&condition.to_string())).ok()?);
+    }
+    for (action, effect) in &mut terms.effects {
+        (*action, *effect) = (own(action), parse_effect(&in_own_names(&effect.to_string())).ok()?);
+    }
+    terms.prices.iter_mut().for_each(|(function, _)| *function = own(function));
+    let mut call = terms.call(&problem);
+    if let Call::Own { problem, .. } = &mut call {
+        *problem = in_own_names(problem);
+    }
+    Some(call)
 }
 
 /// Gives an act of the member the names that the whole team uses.

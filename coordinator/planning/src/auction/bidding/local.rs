@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use lamma_bidding::Bidder;
 use lamma_planner::Countdown;
-use lamma_protocol::internal::Answer;
-use lamma_protocol::message::PlanResult;
+use lamma_protocol::message::{Answer, PlanResult};
 
 use super::exchange::{Exchange, Round};
 use crate::plan::request::Request;
@@ -38,13 +37,8 @@ pub(crate) fn with_local_bids<T>(
             if request.cut_short.set_if(time == Some(Duration::ZERO)) {
                 return Answer::new(PlanResult::GaveUp(OUT_OF_TIME.into()));
             }
-            let bid = bidder.bid_within(
-                &request.team.members[*member].domain,
-                call,
-                request.expansions,
-                time,
-                cancel,
-            );
+            let bid =
+                bidder.bid(&request.team.members[*member].domain, call, request.expansions, time, cancel);
             request.cut_short.set_if(countdown.left() == Some(Duration::ZERO));
             bid
         });

@@ -7,13 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
+use lamma_bidding::Terms;
 use lamma_bidding::schema::{atoms, fluents};
-use lamma_bidding::{Call, Terms};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Problem};
 use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::internal::Answer;
-use lamma_protocol::message::PlanResult;
+use lamma_protocol::message::{Answer, Call, PlanResult};
 
 use super::barred::Barred;
 use super::classes::{Classes, Own, Profile, kinds, numbered};
@@ -129,7 +128,7 @@ impl<'a> Market<'a> {
         }
     }
 
-    pub fn prover(&self) -> Prover<'_> {
+    pub(crate) fn prover(&self) -> Prover<'_> {
         Prover { task: &self.task, focus: &self.focus, expansions: self.expansions }
     }
 
@@ -166,7 +165,7 @@ impl<'a> Market<'a> {
     }
 
     /// The `members` that the lot names, with `true`. If the lot names none of them, all `members`, with `false`.
-    pub fn named_among(&self, lot: usize, members: Vec<usize>) -> (Vec<usize>, bool) {
+    pub(crate) fn named_among(&self, lot: usize, members: Vec<usize>) -> (Vec<usize>, bool) {
         let objects = &self.task.lots[lot].objects;
         let named: Vec<usize> = self.model.members_in(objects).filter(|m| members.contains(m)).collect();
         if named.is_empty() { (members, false) } else { (named, true) }
@@ -192,9 +191,11 @@ impl<'a> Market<'a> {
     /// The terms of a call to a member for this problem.
     pub fn terms(&self, member: usize, problem: &Problem) -> Terms {
         let robot = &self.model.team.members[member];
-        let mut terms = Terms::default();
-        terms.actor = Some(robot.name.clone());
-        terms.required = self.model.required_in(member, problem);
+        let mut terms = Terms {
+            actor: Some(robot.name.clone()),
+            required: self.model.required_in(member, problem),
+            ..Terms::default()
+        };
         if let Some(hinted) = &self.request.hinted {
             terms.required.extend(hinted.required.iter().filter(|(action, _)| robot.can(action)).cloned());
             terms.effects = hinted.effects.iter().filter(|(action, _)| robot.can(action)).cloned().collect();
@@ -207,7 +208,7 @@ impl<'a> Market<'a> {
         terms
     }
 
-    fn call(&self, member: usize, lot: &Lot, state: &WorldState, view: View) -> Result<String, String> {
+    fn call(&self, member: usize, lot: &Lot, state: &WorldState, view: View) -> Result<Call, String> {
         let robot = &self.model.team.members[member];
         if matches!(lot.goal, Condition::Atom(_)) && !lot.holds(self.model, state) {
             let changed = fluents(&robot.domain.actions);
@@ -218,11 +219,11 @@ impl<'a> Market<'a> {
             }
         }
         let problem = self.problem(lot, state, &[member], view);
-        let call = Call::new(self.terms(member, &problem), problem);
+        let terms = self.terms(member, &problem);
         match self.request.knowledge.get(&member) {
-            Some(part) => factored::call_text(self.model, part, call)
+            Some(part) => factored::call(self.model, part, terms, problem)
                 .ok_or("its PDDL files do not declare the names used in this goal".into()),
-            None => Ok(call.to_string()),
+            None => Ok(terms.call(&problem)),
         }
     }
 
@@ -233,10 +234,10 @@ impl<'a> Market<'a> {
     }
 
     /// Sends `call(i)` to `members[i]`, in rounds of a bounded size.
-    pub async fn exchange_calls(
+    pub(crate) async fn exchange_calls(
         &self,
         members: &[usize],
-        call: impl Fn(usize) -> Result<String, String>,
+        call: impl Fn(usize) -> Result<Call, String>,
     ) -> Vec<Bid> {
         let mut bids: Vec<Bid> = Vec::with_capacity(members.len());
         while bids.len() < members.len() {
@@ -247,9 +248,9 @@ impl<'a> Market<'a> {
                     break;
                 }
                 let at = bids.len();
-                bids.push(call(at).map(|text| {
-                    *bytes += text.len();
-                    round.push((member, text));
+                bids.push(call(at).map(|call| {
+                    *bytes += call.size();
+                    round.push((member, call));
                     sent.push(at);
                     Vec::new()
                 }));
@@ -311,7 +312,7 @@ impl<'a> Market<'a> {
     }
 
     /// The profile of a bid for a lot, from a state.
-    pub fn profile(&mut self, lot: &Lot, state: &WorldState, member: usize, bid: &Draft) -> Profile {
+    pub(crate) fn profile(&mut self, lot: &Lot, state: &WorldState, member: usize, bid: &Draft) -> Profile {
         let related = self.focus.related(self.model, state, &lot.objects);
         self.classes.profile(self.model, state, member, bid, [&related, &lot.objects])
     }

@@ -20,7 +20,7 @@ type Tabled = (usize, BTreeMap<usize, Draft>);
 
 impl Market<'_> {
     /// The member that the user's allocator has given a lot to.
-    pub fn assignee(&self, lot: usize) -> Option<usize> {
+    pub(crate) fn assignee(&self, lot: usize) -> Option<usize> {
         Some(self.assigned(lot)?.member)
     }
 
@@ -54,7 +54,7 @@ impl Market<'_> {
     }
 
     /// Leaves out those of the lots that it has deferred or declined.
-    pub fn leave_out_withheld(&mut self, lots: &[usize]) {
+    pub(crate) fn leave_out_withheld(&mut self, lots: &[usize]) {
         for &lot in lots {
             if let Some(withheld) = self.withheld(lot) {
                 let why = withheld.reason(&self.task.lots[lot].goal.to_string());
@@ -64,7 +64,7 @@ impl Market<'_> {
     }
 
     /// Why the plan does not keep that order. A job starts with the first step that serves it alone.
-    pub fn broken_order(&self, plan: &Plan) -> Option<String> {
+    pub(crate) fn broken_order(&self, plan: &Plan) -> Option<String> {
         let (mut started, mut latest) = (BTreeSet::new(), BTreeMap::new());
         for (step, lots) in plan.steps.iter().zip(&plan.trace.serves) {
             let Some(&lot) = lots.first().filter(|lot| lots.len() == 1 && !started.contains(*lot)) else {
@@ -100,7 +100,12 @@ impl Market<'_> {
     }
 
     /// Has the scheduler's jobs assigned, and keeps each to its robot. `lots` and `deadlines` are by job.
-    pub fn assign_jobs(&self, catalogue: &mut Catalogue<'_>, lots: &[usize], deadlines: &[Option<Time>]) {
+    pub(crate) fn assign_jobs(
+        &self,
+        catalogue: &mut Catalogue<'_>,
+        lots: &[usize],
+        deadlines: &[Option<Time>],
+    ) {
         if self.request.allocator.is_none() {
             return;
         }
@@ -120,7 +125,7 @@ impl Market<'_> {
     }
 
     /// Has those of the lots assigned that are not yet, from every robot's whole bid. A lot without a bid gets no robot.
-    pub async fn assign_lots(&mut self, lots: &[usize]) {
+    pub(crate) async fn assign_lots(&mut self, lots: &[usize]) {
         if self.request.allocator.is_none() || self.request.scope == Scope::KeptOnly {
             return;
         }
@@ -143,7 +148,7 @@ impl Market<'_> {
 
     /// Asks the allocator about whole bids. They get their places from the map, if the world has one.
     fn offer_table(&self, table: &[Tabled]) {
-        let has_map = self.request.knowledge.is_empty() && !self.request.is_frozen;
+        let has_map = self.request.knowledge.is_empty();
         let analysis =
             has_map.then(|| Analysis::new(self.request, self.model, &self.draft.state, &[]).ok()).flatten();
         let as_job = |&(lot, _): &Tabled| {

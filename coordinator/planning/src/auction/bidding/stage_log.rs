@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use lamma_planner::Countdown;
-pub(crate) use lamma_protocol::internal::StageEntry;
+pub(crate) use lamma_protocol::record::StageEntry;
 
 use crate::plan::cut_short::CutShort;
 use crate::plan::stages::PlanningStage;
@@ -44,7 +44,7 @@ impl StageTimer {
         self.entry_named(stage.name())
     }
 
-    pub fn entry_named(&self, stage: &'static str) -> StageEntry {
+    pub(crate) fn entry_named(&self, stage: &'static str) -> StageEntry {
         let elapsed = Self::LONGEST.saturating_sub(self.0.left().unwrap_or(Self::LONGEST));
         StageEntry { stage: stage.into(), us: elapsed.as_micros() as u64, ..StageEntry::default() }
     }

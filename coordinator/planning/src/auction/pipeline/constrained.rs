@@ -6,11 +6,9 @@
 
 use std::sync::atomic::AtomicBool;
 
-use lamma_pddl::internal::Hints;
-use lamma_pddl::{TimedLiteral, Timing};
-use lamma_planner::Countdown;
-use lamma_planner::internal::Invalid;
-use lamma_protocol::internal::Awaited;
+use lamma_pddl::{Hints, TimedLiteral, Timing};
+use lamma_planner::{Countdown, Invalid};
+use lamma_protocol::Awaited;
 
 use super::delays;
 use crate::auction::bidding::exchange::{Course, Exchange};

@@ -3,7 +3,6 @@
 mod concern;
 mod constrained;
 mod delays;
-mod frozen;
 mod on_request;
 mod recharging;
 mod replanning;
@@ -80,18 +79,7 @@ pub(super) fn plan<'a>(
                 |it: &Planned| it.left_out.is_empty() && it.unrestored.len() < planned.unrestored.len();
             planned = tidier.filter(is_tidier).unwrap_or(planned);
         }
-        if planned.allocator == resume::RESUMED || !frozen::is_poor(request, &planned) {
-            return Ok(planned);
-        }
-        let timer = StageTimer::start();
-        // Half of the time is kept for carrying out the repair, in case no better plan is found.
-        let time = countdown.left().map_or(request.time, |left| left / 2);
-        let afresh =
-            Request { kept: Vec::new(), routed: Vec::new(), may_resume: false, time, ..request.clone() };
-        let fresh = allocate_and_improve(&afresh, Search::Full, exchange, cancel).await.ok();
-        let (chosen, entry) = frozen::choose(planned, fresh, timer.entry_named("replanning"));
-        exchange.stage_log().add(entry);
-        Ok(chosen)
+        Ok(planned)
     })
 }
 
@@ -207,8 +195,7 @@ fn may_change(request: &Request) -> bool {
 /// A plan with a bound comes from joint search, which has improved it. So has replanning.
 fn is_to_be_improved(request: &Request, plan: &Plan) -> bool {
     let is_improved = plan.bound > 0.0 || request.replanning.is_some();
-    let is_barred = request.is_frozen && !request.delays.is_empty();
-    may_change(request) && request.improvement.is_some() && !is_improved && !is_barred
+    may_change(request) && request.improvement.is_some() && !is_improved
 }
 
 /// The plan after the improvers, without needless side effects.

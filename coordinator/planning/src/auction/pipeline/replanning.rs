@@ -29,10 +29,8 @@ const LEAST_EFFORT: f64 = 0.1;
 /// The request for the quick repair alone. `None` if the request is no repair, or if its repair is not to be improved.
 pub(super) fn quick_request(request: &Request) -> Option<Request> {
     let is_repair = !request.kept.is_empty() || !request.arrived.is_empty();
-    let may_replan = request.improvement.is_some()
-        && request.scope != Scope::KeptOnly
-        && !request.has_own_method()
-        && !request.is_frozen;
+    let may_replan =
+        request.improvement.is_some() && request.scope != Scope::KeptOnly && !request.has_own_method();
     (is_repair && may_replan).then(|| Request { improvement: None, ..request.clone() })
 }
 

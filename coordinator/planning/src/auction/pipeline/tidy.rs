@@ -223,7 +223,7 @@ impl<'a> Tidier<'a> {
 
     /// A market for the improvers, whose task also asks for the literals that hold after this plan. Otherwise they would
     /// save a step by leaving another drawer open.
-    pub fn market_for(&self, first: &Market<'_>, plan: &Plan) -> Option<(Market<'a>, Plan)> {
+    pub(crate) fn market_for(&self, first: &Market<'_>, plan: &Plan) -> Option<(Market<'a>, Plan)> {
         let (model, request) = (self.task.model, self.task.request);
         let end = model.whole(&plan.end);
         // An improver may reach the goal in another of its alternatives.

@@ -53,7 +53,7 @@ pub(crate) struct Slot {
 
 impl Assignment {
     /// The slots by start. Jobs that fit nowhere have none.
-    pub fn solve(&self, cancel: &AtomicBool) -> Vec<Slot> {
+    pub(crate) fn solve(&self, cancel: &AtomicBool) -> Vec<Slot> {
         let times = self.estimates.iter().flat_map(|estimate| &estimate.times).map(|&time| f64::from(time));
         let clock = Clock::for_times(times, std::iter::empty());
         let problem = self.problem(clock);

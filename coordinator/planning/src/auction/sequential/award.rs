@@ -16,7 +16,7 @@ const OVERRUN: f64 = 1.5;
 impl Market<'_> {
     /// Has the robots of these slots bid from where the plan leaves them, and awards. Gives the lots without a bid.
     /// A bid of the survey stands, unless its robot has `moved` since.
-    pub async fn award_slots(&mut self, mut slots: &[Slot], mut moved: BTreeSet<usize>) -> Vec<usize> {
+    pub(crate) async fn award_slots(&mut self, mut slots: &[Slot], mut moved: BTreeSet<usize>) -> Vec<usize> {
         let mut unsold = Vec::new();
         while !slots.is_empty() {
             // Different robots bid side by side, from the same state.
@@ -64,7 +64,7 @@ impl Market<'_> {
     }
 
     /// The bid that ends first, of the robots that are expected to end first and those that the lot is tied to.
-    pub async fn open_call(&mut self, index: usize, lot: &Lot, view: View) -> Option<Draft> {
+    pub(crate) async fn open_call(&mut self, index: usize, lot: &Lot, view: View) -> Option<Draft> {
         let own = own_states(self.model, &self.draft.state);
         let twin = self.twins(&own);
         let eligible = self.contenders(index);

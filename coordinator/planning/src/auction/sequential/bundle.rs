@@ -12,7 +12,7 @@ const REPLAYED: usize = 200_000;
 
 impl Market<'_> {
     /// Has the robot that ends last bid for all its lots together, for as long as that helps.
-    pub async fn bundle(&mut self) {
+    pub(crate) async fn bundle(&mut self) {
         let (mut asked, goal) = (BTreeSet::new(), self.task.final_goal());
         for _ in 0..REPLAYED / self.draft.steps.len().max(1) {
             let members = self.request.available.iter().copied();

@@ -38,7 +38,12 @@ struct Leg {
 impl Market<'_> {
     /// A central plan for the lot from the end of the team's plan. With a reservation, robots that are not named for the
     /// lot may do all that is not reserved.
-    pub fn plan_coalition(&mut self, lot: &Lot, view: View, reserved: Option<&Reservation>) -> Option<Draft> {
+    pub(crate) fn plan_coalition(
+        &mut self,
+        lot: &Lot,
+        view: View,
+        reserved: Option<&Reservation>,
+    ) -> Option<Draft> {
         let mut eligible = match reserved {
             Some(_) => self.task.helpers(lot.subgoal),
             None => self.task.eligible(lot.subgoal),
@@ -132,7 +137,7 @@ impl Market<'_> {
     }
 
     /// The robots' own plans for the legs of a central plan; `None` if they do not add up to the lot.
-    pub async fn auction_legs(&mut self, lot: &Lot, central: &Draft, view: View) -> Option<Draft> {
+    pub(crate) async fn auction_legs(&mut self, lot: &Lot, central: &Draft, view: View) -> Option<Draft> {
         let model = self.model;
         let mut trial = Draft::at(&self.draft.state);
         let legs = self.legs(lot, central)?;

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use lamma_bidding::schema::effects;
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Domain, Effect, Term};
-use lamma_pddl::internal::{all, any, not};
+use lamma_pddl::{Name, all, any, not};
 use lamma_planner::{GroundAct, Literal, WorldState};
 
 use crate::plan::draft::Draft;
@@ -46,7 +45,7 @@ impl Reservation {
     }
 
     /// Takes the reserved effects from the other robots among the `members` that plan in this domain.
-    pub fn restrict(&self, model: &Model, domain: &mut Domain, members: &[usize]) {
+    pub(crate) fn restrict(&self, model: &Model, domain: &mut Domain, members: &[usize]) {
         let named = members.iter().filter(|member| self.members.contains(member));
         let named = Vec::from_iter(named.map(|&member| model.name(member)));
         for action in &mut domain.actions {

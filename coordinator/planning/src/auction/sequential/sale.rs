@@ -51,7 +51,7 @@ pub enum Method {
 
 impl Market<'_> {
     /// Extends the plan until it reaches every lot that is not left out. The lots in `first` go before their peers.
-    pub async fn sell_all(
+    pub(crate) async fn sell_all(
         &mut self,
         first: &[usize],
         reached: Reached,

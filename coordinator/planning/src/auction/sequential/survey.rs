@@ -87,7 +87,7 @@ impl Market<'_> {
     }
 
     /// Which bid for a lot says most about a member: its own, one of its class, or one that it could carry out too.
-    pub fn profile_for(&mut self, lot: usize, member: usize, own: &Own) -> Option<usize> {
+    pub(crate) fn profile_for(&mut self, lot: usize, member: usize, own: &Own) -> Option<usize> {
         let (record, classes) = (&self.bid_records[lot], &mut self.classes);
         if record.refusals.contains_key(&member) {
             return None;

@@ -91,10 +91,7 @@ impl<'a> Attempts<'a> {
         // A team of one has nothing to divide.
         let cut = if request.ma_pddl && request.team.members.len() == 1 { Cut::Whole } else { request.cut };
         let lots = lots(model, &request.subgoals, cut)?;
-        let is_divided = request.allocator.is_some()
-            && cut == Cut::Parts
-            && request.scope != Scope::KeptOnly
-            && !request.is_frozen;
+        let is_divided = request.allocator.is_some() && cut == Cut::Parts && request.scope != Scope::KeptOnly;
         let (lots, order) =
             if is_divided { divided(model, &request.subgoals, lots) } else { (lots, Order::new()) };
         Ok(Attempts {
@@ -118,24 +115,24 @@ impl<'a> Attempts<'a> {
     }
 
     /// Whether searching for the whole team at once is worth its time.
-    pub fn is_small(&self) -> bool {
+    pub(crate) fn is_small(&self) -> bool {
         self.request.available.len() * self.lots.len() <= SMALL
     }
 
     /// Whether the caller should try no more: half of the time is used up and there is a plan for a part of the goal, or
     /// all of it is.
-    pub fn is_late(&self) -> bool {
+    pub(crate) fn is_late(&self) -> bool {
         let is_half_over = self.countdown.left().is_some_and(|left| left < self.request.time / 2);
         self.request.cut_short.set_if(self.partial.is_some() && is_half_over) || self.is_out_of_time()
     }
 
     /// Whether an online search has used up its time. A standing team has no deadline that would end it.
-    pub fn is_out_of_time(&self) -> bool {
+    pub(crate) fn is_out_of_time(&self) -> bool {
         self.request.cut_short.set_if(self.request.is_online && self.countdown.left() == Some(Duration::ZERO))
     }
 
     /// A market without bids or steps.
-    pub fn market(&self) -> Market<'a> {
+    pub(crate) fn market(&self) -> Market<'a> {
         let task = DecomposedTask::new(self.request, self.model, self.lots.clone(), self.cancel);
         let mut market =
             Market::new(DecomposedTask { left_out: self.dropped.clone(), ..task }, self.exchange);
@@ -146,7 +143,7 @@ impl<'a> Attempts<'a> {
     }
 
     /// A market that begins with what still works of the last plan.
-    pub fn market_with_kept_steps(&self) -> Market<'a> {
+    pub(crate) fn market_with_kept_steps(&self) -> Market<'a> {
         let mut market = self.market();
         market.draft =
             kept_plan(self.request, self.model, &self.lots, &self.dropped.keys().copied().collect());
@@ -154,7 +151,7 @@ impl<'a> Attempts<'a> {
     }
 
     /// Sells the lots that the market's steps do not reach yet, and makes a plan of all steps.
-    pub fn sell(
+    pub(crate) fn sell(
         &mut self,
         mut market: Market<'a>,
         reached: Reached,
@@ -241,7 +238,7 @@ impl<'a> Attempts<'a> {
     }
 
     /// The latest failure, as the reason to try the next allocator.
-    pub fn declined(&self) -> Failure {
+    pub(crate) fn declined(&self) -> Failure {
         Failure::Declined(self.why.clone())
     }
 }

@@ -10,12 +10,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lamma_bidding::internal::{Rebid, planned_steps};
 use lamma_bidding::schema::effects;
+use lamma_bidding::{Rebid, planned_steps};
 use lamma_pddl::ast::Effect;
 use lamma_planner::Countdown;
-use lamma_protocol::internal::Answer;
-use lamma_protocol::message::PlanResult;
+use lamma_protocol::message::{Answer, PlanResult};
 use lamma_timeline::{Options, PlannedStep, Start};
 
 use super::allocator::{Allocating, Allocator};
@@ -73,13 +72,13 @@ impl Allocator for Insertion {
 
 impl Insertion {
     /// Whether it is tried before the sequential auction.
-    pub fn comes_first(attempts: &Attempts<'_>) -> bool {
+    pub(crate) fn comes_first(attempts: &Attempts<'_>) -> bool {
         !PlanningStage::Insertion.is_off()
             && suits(attempts.request, attempts.lots.len())
             && objection(attempts.request, attempts.model, attempts.cut).is_none()
     }
 
-    pub async fn sell<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> {
+    pub(crate) async fn sell<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> {
         if let Some(why) = objection(attempts.request, attempts.model, attempts.cut) {
             return Err(Failure::Declined(why));
         } else if attempts.is_late() {
@@ -319,9 +318,9 @@ async fn ask<'a>(market: &Market<'a>, start: Start, countdown: Countdown) -> Res
     let mut calls = Vec::new();
     for (seed, &member) in (1..).zip(&searchers) {
         rebid.options.seed = seed;
-        calls.push((member, rebid.to_string()));
+        calls.push((member, rebid.call()));
     }
-    let (answers, origin) = if calls.iter().all(|(_, text)| text.len() <= 4 * BYTES_PER_ROBOT) {
+    let (answers, origin) = if calls.iter().all(|(_, call)| call.size() <= 4 * BYTES_PER_ROBOT) {
         (market.exchange.ask(calls).await, Origin::Robots)
     } else {
         (vec![rebid.answer(market.task.cancel)], Origin::Joint)
@@ -362,9 +361,6 @@ fn check<'a>(
         Ok::<_, String>(Checked { value: value(&task, &plan), task, plan })
     };
     let whole = checked(&steps)?;
-    if market.request.is_frozen {
-        return Ok(whole);
-    }
     let candidates = without_round_trips(market.model, &steps);
     let mut shorter = candidates.iter().filter_map(|steps| checked(steps).ok());
     Ok(shorter.find(|shorter| shorter.value <= whole.value).unwrap_or(whole))

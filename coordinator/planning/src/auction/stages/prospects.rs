@@ -41,12 +41,12 @@ impl<'w, 'a> Prospects<'w, 'a> {
     }
 
     /// Whether no plan is noticeably better.
-    pub fn is_at_the_bound(&self, plan: &Plan) -> bool {
+    pub(crate) fn is_at_the_bound(&self, plan: &Plan) -> bool {
         self.task.model.minimises_makespan() && plan.makespan() <= AT_THE_BOUND * self.bound()
     }
 
     /// Whether a plan is far above the critical path while robots stand idle, and no bottleneck explains that.
-    pub fn is_poor(&self, plan: &Plan) -> bool {
+    pub(crate) fn is_poor(&self, plan: &Plan) -> bool {
         self.task.model.objective.is_makespan()
             && self.utilisation(plan) < IDLE_TEAM
             && self.critical_path().is_some_and(|bound| bound > 0.0 && plan.makespan() > FAR_ABOVE * bound)
@@ -55,7 +55,7 @@ impl<'w, 'a> Prospects<'w, 'a> {
 
     /// The share of the makespan in which the robots work. No more robots are counted than there are trips (pairs of
     /// work steps, or lots), so that spare robots do not lower it.
-    pub fn utilisation(&self, plan: &Plan) -> f64 {
+    pub(crate) fn utilisation(&self, plan: &Plan) -> f64 {
         let DecomposedTask { model, request, lots, .. } = self.task;
         let work = plan.steps.iter().filter(|step| !model.is_move(&step.action.act));
         let trips = lots.len().max(work.count() / STEPS_OF_A_TRIP);

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 /// The kind of a [`Deviation`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum DeviationCode {
     /// The built-in model or the coordinator did what a chat model was to do.
     ModelReplaced,
@@ -23,6 +22,8 @@ pub enum DeviationCode {
     TeamWaited,
     /// An answer from a cassette was recorded for another prompt.
     PromptChanged,
+    /// An answer from a cassette was used despite an objection, to which the cassette has no reply.
+    ObjectionWaived,
     /// A fault followed the wall clock, so the run's logical times do not show its cost.
     WallClockFault,
     /// A chat model's server refused a parameter that the user had set, so it was omitted.
@@ -31,7 +32,6 @@ pub enum DeviationCode {
 
 impl DeviationCode {
     /// What it says of a run, as a clause.
-    #[doc(hidden)]
     pub fn meaning(self) -> &'static str {
         match self {
             Self::ModelReplaced => "the built-in model or the coordinator was used in place of a chat model",
@@ -41,6 +41,7 @@ impl DeviationCode {
                 "an allocator, planner or chat model crashed, hung or gave an invalid answer"
             }
             Self::PromptChanged => "an answer from a cassette was recorded for a different prompt",
+            Self::ObjectionWaived => "an answer from a cassette was used despite an objection",
             Self::WallClockFault => "a fault followed the wall clock, and has no cost in logical time",
             Self::ParameterRefused => "a chat model's server refused a parameter, which was omitted",
             Self::Host => "the host ran out of disk space, memory or another resource",
@@ -58,7 +59,6 @@ impl fmt::Display for DeviationCode {
 }
 
 /// How a member was lost, with its name.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MemberLoss {
@@ -70,32 +70,27 @@ pub enum MemberLoss {
 
 /// Something that has happened in a run although nobody asked for it, and that may have changed the result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Deviation {
     /// Its kind.
     pub code: DeviationCode,
     /// What has happened, for people.
     pub text: String,
     /// Set until the launcher has compared it with the injected faults, of which the coordinator knows nothing.
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub loss: Option<MemberLoss>,
 }
 
 impl Deviation {
-    #[doc(hidden)]
     pub fn new(code: DeviationCode, text: impl Into<String>) -> Self {
         Deviation { code, text: text.into(), loss: None }
     }
 
     /// A loss that an injected fault may yet explain.
-    #[doc(hidden)]
     pub fn of_loss(loss: MemberLoss, text: impl Into<String>) -> Self {
         Deviation { loss: Some(loss), ..Deviation::new(DeviationCode::MemberLost, text) }
     }
 
     /// Whether it is the host's doing rather than the method's, so that the run is no result of an experiment.
-    #[doc(hidden)]
     pub fn is_external(&self) -> bool {
         matches!(self.code, DeviationCode::MemberLost | DeviationCode::Host)
     }

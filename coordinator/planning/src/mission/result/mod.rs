@@ -7,8 +7,7 @@ mod tidy;
 use serde::{Deserialize, Serialize};
 
 pub use super::reading::Reading;
-pub use details::{Declined, Details, FullResult, Origin, PlanDetails, UnderstoodDetails};
-#[doc(hidden)]
+pub use details::{Declined, Details, Origin, PlanDetails, UnderstoodDetails};
 pub use deviation::MemberLoss;
 pub use deviation::{Deviation, DeviationCode};
 pub use tidy::{LeftFact, TidyResult};
@@ -70,6 +69,15 @@ pub struct RunResult {
     /// What to ask the person, when `outcome` is `needs_clarification`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clarification: Option<serde_json::Value>,
+    /// Empty if the run went as it was asked for.
+    #[serde(default)]
+    pub deviations: Vec<Deviation>,
+    /// What was put back, if the run tidies and its world has something to restore.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tidy: Option<TidyResult>,
+    /// A signal to the launcher has ended the run.
+    #[serde(skip)]
+    pub is_interrupted: bool,
 }
 
 /// See [`RunResult::goal`].
@@ -90,6 +98,8 @@ pub struct UnderstoodResult {
     pub subtasks: Vec<SubtaskResult>,
     /// What was taken for granted.
     pub assumptions: Vec<String>,
+    #[serde(flatten)]
+    pub details: UnderstoodDetails,
 }
 
 /// A sub-task.
@@ -148,6 +158,8 @@ pub struct PlanResult {
     pub makespan: f64,
     /// No plan of this team from this start can be shorter, in steps.
     pub makespan_lower_bound: f64,
+    #[serde(flatten)]
+    pub details: PlanDetails,
 }
 
 /// A step.
@@ -227,6 +239,9 @@ impl RunResult {
             faults: Vec::new(),
             recoveries: Vec::new(),
             clarification: None,
+            deviations: Vec::new(),
+            tidy: None,
+            is_interrupted: false,
         }
     }
 }

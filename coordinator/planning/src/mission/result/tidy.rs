@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 /// What became of the facts in the world's `[restore]` table that a mission's steps have changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct TidyResult {
     /// The PDDL literals that hold again.
     pub restored: Vec<String>,
@@ -16,7 +15,6 @@ pub struct TidyResult {
 
 /// A literal that the team has not restored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct LeftFact {
     /// The PDDL literal that held before.
     pub fact: String,

@@ -7,8 +7,7 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Domain, Effect, GroundAtom};
-use lamma_planner::internal::cut;
-use lamma_planner::{GroundAct, GroundAction, GroundCondition, Interpreter};
+use lamma_planner::{GroundAct, GroundAction, GroundCondition, Interpreter, cut};
 use lamma_structure::actions::{atoms, fluents as changed_by};
 use lamma_structure::{RobotId, Statics, World, compared};
 
@@ -48,7 +47,7 @@ impl Step {
     }
 
     /// The conjuncts of all its conditions.
-    pub fn conditions(&self) -> impl Iterator<Item = &GroundCondition> {
+    pub(crate) fn conditions(&self) -> impl Iterator<Item = &GroundCondition> {
         let at_end = self.end.iter().map(|end| &end.precondition);
         [&self.start.precondition, &self.invariant].into_iter().chain(at_end).flat_map(parts)
     }
@@ -137,20 +136,20 @@ impl<'a> Actions<'a> {
     }
 
     /// The robot that a fact or number is about.
-    pub fn subject(&self, fluent: &GroundAtom) -> Option<RobotId> {
+    pub(crate) fn subject(&self, fluent: &GroundAtom) -> Option<RobotId> {
         fluent.args.iter().find_map(|arg| self.robot(arg))
     }
 
-    pub fn is_position(&self, fact: &GroundAtom) -> bool {
+    pub(crate) fn is_position(&self, fact: &GroundAtom) -> bool {
         self.positions.contains(&fact.predicate) && self.subject(fact).is_some()
     }
 
-    pub fn holds_at_start(&self, condition: &GroundCondition) -> bool {
+    pub(crate) fn holds_at_start(&self, condition: &GroundCondition) -> bool {
         self.model.interpreter.holds(&self.model.start, condition)
     }
 
     /// A closed condition. One that is too large counts as false.
-    pub fn ground(&self, condition: &Condition) -> Rc<GroundCondition> {
+    pub(crate) fn ground(&self, condition: &Condition) -> Rc<GroundCondition> {
         let ground = || {
             let mut ground =
                 self.model.interpreter.ground_condition(condition).unwrap_or(GroundCondition::FALSE);
@@ -162,7 +161,7 @@ impl<'a> Actions<'a> {
     }
 
     /// Replaces derived facts by their definitions.
-    pub fn define(&self, condition: &mut GroundCondition) {
+    pub(crate) fn define(&self, condition: &mut GroundCondition) {
         if !self.model.derived.is_empty() {
             self.unfold(condition, UNFOLDINGS);
             self.model.statics().fold(condition);

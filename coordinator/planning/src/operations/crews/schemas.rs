@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{Action, Condition, Effect, Term, TypedName};
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::reads;
-use lamma_pddl::{DurativeAction, Name};
+use lamma_pddl::{DurativeAction, Name, reads};
 
 use crate::plan::model::Model;
 
@@ -55,12 +54,12 @@ impl<'a> Schema<'a> {
         schema
     }
 
-    pub fn has_seat_among(&self, terms: &[Term]) -> bool {
+    pub(crate) fn has_seat_among(&self, terms: &[Term]) -> bool {
         self.seats.iter().any(|&seat| terms.contains(&Term::Variable(self.action.params[seat].name.clone())))
     }
 
     /// Whether its condition reads what another action provides only while that runs.
-    pub fn runs_within(&self, other: &Schema<'_>) -> bool {
+    pub(crate) fn runs_within(&self, other: &Schema<'_>) -> bool {
         let held = other.achievers.iter().filter(|it| it.is_held).filter_map(|it| target(&it.effect));
         let provided = Vec::from_iter(held.filter(|it| it.2 != Some(false)).map(|(symbol, ..)| symbol));
         let mut read = self.action.precondition.leaves().into_iter().flat_map(reads);

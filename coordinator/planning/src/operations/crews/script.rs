@@ -66,7 +66,7 @@ impl Event {
 }
 
 impl Script {
-    pub fn role(&self, robot: RobotId) -> Option<&Role> {
+    pub(crate) fn role(&self, robot: RobotId) -> Option<&Role> {
         self.roles.iter().find(|role| role.robot == robot)
     }
 
@@ -75,12 +75,12 @@ impl Script {
     }
 
     /// The first event that has changed a fact or number.
-    pub fn writer(&self, fluent: &GroundAtom) -> Option<&Event> {
+    pub(crate) fn writer(&self, fluent: &GroundAtom) -> Option<&Event> {
         self.events.iter().find(|event| event.changed.contains_key(fluent))
     }
 
     /// What differs in `state` from the state before the script, each with the value then.
-    pub fn net_changes(&self, state: &WorldState) -> BTreeMap<&GroundAtom, Value> {
+    pub(crate) fn net_changes(&self, state: &WorldState) -> BTreeMap<&GroundAtom, Value> {
         let mut before = BTreeMap::new();
         for (fluent, value) in self.events.iter().flat_map(|event| &event.changed) {
             before.entry(fluent).or_insert(*value);
@@ -90,7 +90,7 @@ impl Script {
     }
 
     /// Applies an event, and records what it changes.
-    pub fn push(
+    pub(crate) fn push(
         &mut self,
         interpreter: &Interpreter,
         state: &mut WorldState,
@@ -113,7 +113,7 @@ impl Script {
     }
 
     /// Takes back all but the first `length` events.
-    pub fn truncate(&mut self, length: usize, state: &mut WorldState) {
+    pub(crate) fn truncate(&mut self, length: usize, state: &mut WorldState) {
         for (fluent, value) in self.events.drain(length..).rev().flat_map(|event| event.changed) {
             match value {
                 Value::Fact(true) => drop(state.facts.insert(fluent)),

@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Decimal, Effect, GroundAtom, NumericExpr, Term};
-use lamma_pddl::internal::{substitute, terms};
+use lamma_pddl::{Name, substitute, terms};
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_structure::actions::needs_no_robot;
 use lamma_structure::{Binding, Join, RobotId, fillers};
@@ -28,7 +27,7 @@ pub(super) struct Template<'a> {
 
 impl<'a> Template<'a> {
     /// The templates that give a fact this `value`, or that change a number if `value` is `None`.
-    pub fn changing(
+    pub(crate) fn changing(
         actions: &'a Actions<'a>,
         state: &WorldState,
         fluent: &GroundAtom,
@@ -180,7 +179,7 @@ impl<'a> Template<'a> {
     }
 
     /// What it needs of several robots together, once all are seated.
-    pub fn mutual(&self) -> Rc<GroundCondition> {
+    pub(crate) fn mutual(&self) -> Rc<GroundCondition> {
         self.actions.ground(&self.conditions(|seats| seats.len() > 1, None))
     }
 
@@ -190,12 +189,12 @@ impl<'a> Template<'a> {
     }
 
     /// Whether some condition relates two seats.
-    pub fn relates(&self, first: usize, second: usize) -> bool {
+    pub(crate) fn relates(&self, first: usize, second: usize) -> bool {
         self.achiever.conditions.iter().any(|part| self.mentions(part, first) && self.mentions(part, second))
     }
 
     /// The robots that static facts allow in a seat, each with what else it needs.
-    pub fn seat(&self, position: usize) -> Seat {
+    pub(crate) fn seat(&self, position: usize) -> Seat {
         let (actions, model) = (self.actions, self.actions.model);
         let (param, own) = (&self.achiever.params[position], self.own(position));
         let of_type = BTreeSet::from_iter(fillers(&model.interpreter, param));
@@ -225,7 +224,7 @@ impl<'a> Template<'a> {
     }
 
     /// A fact or number with the objects for its terms. `None` if it names an open seat.
-    pub fn fluent(&self, symbol: &Name, terms: &[Term]) -> Option<GroundAtom> {
+    pub(crate) fn fluent(&self, symbol: &Name, terms: &[Term]) -> Option<GroundAtom> {
         let object = |term: &Term| match term {
             Term::Constant(name) => Some(name.clone()),
             Term::Variable(name) => self.binding[self.position(name)?].clone(),

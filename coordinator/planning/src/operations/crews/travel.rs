@@ -73,7 +73,7 @@ impl<'a> Travel<'a> {
     }
 
     /// The travel times between the sites, by graph. An empty map has one network without ways.
-    pub fn networks(&mut self) -> Vec<Network> {
+    pub(crate) fn networks(&mut self) -> Vec<Network> {
         let mut networks = vec![Network::new(self.places.len()); self.graphs.max(1)];
         for (graph, network) in networks.iter_mut().enumerate() {
             for (to, target) in self.places.iter().enumerate().skip(1) {
@@ -88,11 +88,11 @@ impl<'a> Travel<'a> {
         networks
     }
 
-    pub fn go_to_task(&mut self, robot: RobotId, task: JobId) -> Vec<GroundAct> {
+    pub(crate) fn go_to_task(&mut self, robot: RobotId, task: JobId) -> Vec<GroundAct> {
         self.go(robot, self.sites[task])
     }
 
-    pub fn go_to_end(&mut self, robot: RobotId) -> Vec<GroundAct> {
+    pub(crate) fn go_to_end(&mut self, robot: RobotId) -> Vec<GroundAct> {
         self.go(robot, self.robots[robot].end)
     }
 

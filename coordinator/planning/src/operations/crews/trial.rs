@@ -64,18 +64,18 @@ impl<'a> Trial<'a> {
     }
 
     /// Goes back to the state before all tasks.
-    pub fn restart(&mut self) {
+    pub(crate) fn restart(&mut self) {
         self.work = 0;
         self.state = self.actions.model.start.clone();
         self.state.facts.retain(|fact| !self.actions.is_position(fact));
     }
 
-    pub fn holds(&self, literal: &Literal) -> bool {
+    pub(crate) fn holds(&self, literal: &Literal) -> bool {
         self.state.facts.contains(&literal.atom) == literal.holds
     }
 
     /// A reason that lies with the task that was tried last.
-    pub fn declined(&self, cause: Cause) -> Declined {
+    pub(crate) fn declined(&self, cause: Cause) -> Declined {
         cause.of(self.action())
     }
 

@@ -13,10 +13,9 @@ use lamma_planner::partial_order::TeamStep;
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, Event, Happening, SEPARATION};
 use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::internal::{Awaited, Step, Waits};
-use lamma_protocol::message::{Act, Gate};
+use lamma_protocol::message::{Act, Gate, Step};
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::{AgentId, Awaited, StepIndex, Waits};
 
 use super::network::{Network, endangered};
 use super::task::{ScheduleError, TimedTask};

@@ -54,7 +54,7 @@ impl<'a> Network<'a> {
     }
 
     /// The steps at their new times; `None` if none has moved.
-    pub fn delayed_steps(&self) -> Option<Vec<TimedStep>> {
+    pub(crate) fn delayed_steps(&self) -> Option<Vec<TimedStep>> {
         let pairs = || self.steps.iter().zip(&self.starts);
         pairs().any(|(step, start)| Time::from_units(step.start) != *start).then(|| {
             pairs().map(|(step, start)| TimedStep { start: start.units(), ..step.clone() }).collect()
@@ -62,7 +62,7 @@ impl<'a> Network<'a> {
     }
 
     /// Starts no step before `now`, and lets each happening wait for the running steps that it depends on.
-    pub fn wait_for_running(&mut self, happenings: &[Happening], now: f64) {
+    pub(crate) fn wait_for_running(&mut self, happenings: &[Happening], now: f64) {
         // Plans have whole thousandths, which the end of a slow step may lie between.
         let now = ((now / SEPARATION) - 1e-6).ceil() * SEPARATION;
         let mut bounds = Vec::new();
@@ -75,7 +75,7 @@ impl<'a> Network<'a> {
     }
 
     /// Lets a step start only after the end of another, unless that contradicts the plan's order or a timed literal.
-    pub fn try_to_order(&mut self, earlier: usize, later: usize) {
+    pub(crate) fn try_to_order(&mut self, earlier: usize, later: usize) {
         let gap = self.duration(earlier) + Time::from_units(SEPARATION);
         let latest = std::mem::take(&mut self.latest);
         let is_allowed =

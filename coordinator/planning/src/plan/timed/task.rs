@@ -7,11 +7,10 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, Timing};
-use lamma_planner::GroundAct;
-use lamma_planner::internal::Running;
 use lamma_planner::interpreter::{ActError, InterpretError, Violation, WorldState};
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, Event, Happening, StepFault, TimedInterpreter};
+use lamma_planner::{GroundAct, Running};
 use thiserror::Error;
 
 use crate::plan::task::DecomposedTask;
@@ -21,7 +20,6 @@ use crate::team::equipment::Channels;
 
 /// Why steps make no valid timed plan.
 #[derive(Debug, Error)]
-#[non_exhaustive]
 pub enum ScheduleError {
     /// The domain or the goal is not understood.
     #[error(transparent)]

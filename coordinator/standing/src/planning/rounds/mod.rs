@@ -128,7 +128,7 @@ impl Rounds {
     }
 
     /// Whether newcomers that the first choice of robots has failed are about to be offered to all.
-    pub fn is_offering_again(&self, missions: &Missions) -> bool {
+    pub(crate) fn is_offering_again(&self, missions: &Missions) -> bool {
         self.offer == Offer::AllRobots
             && self.newcomers.iter().any(|key| missions.is(*key, Mission::is_running))
     }
@@ -333,13 +333,13 @@ impl Rounds {
 
 /// While it is planned and carried out.
 impl Rounds {
-    pub fn note_restrictions(&mut self, cx: &Context) {
+    pub(crate) fn note_restrictions(&mut self, cx: &Context) {
         self.was_restricted |= cx.is_restricted();
     }
 
     /// No step begins while a round lasts. One that overruns its budget while other missions wait is ended, and its
     /// newcomer is planned beside the others.
-    pub fn enforce_budget(&mut self, cx: &mut Context, missions: &mut Missions) {
+    pub(crate) fn enforce_budget(&mut self, cx: &mut Context, missions: &mut Missions) {
         let overruns =
             missions.open().filter(|it| it.is_running()).map(|it| it.history.retry.overruns()).max();
         if cx.now()
@@ -382,7 +382,7 @@ impl Rounds {
     }
 
     /// Follows the plan that the coordinator has handed out, if it is a new one.
-    pub fn adopt_plan(
+    pub(crate) fn adopt_plan(
         &mut self,
         core: &ServiceView,
         vocabulary: &Vocabulary,
@@ -419,14 +419,14 @@ impl Rounds {
     }
 
     /// The missions for which the running plan has no step left.
-    pub fn finished_missions(core: &ServiceView, progress: &Progress) -> BTreeSet<Key> {
+    pub(crate) fn finished_missions(core: &ServiceView, progress: &Progress) -> BTreeSet<Key> {
         let Some(open) = core.open_subgoals() else { return BTreeSet::new() };
         let lineup = &progress.lineup;
         &lineup.missions() - &lineup.owners(&open).collect()
     }
 
     /// Holds the running plan against the missions' deadlines.
-    pub fn follow_deadlines(&mut self, cx: &Context, missions: &mut Missions) -> Commands {
+    pub(crate) fn follow_deadlines(&mut self, cx: &Context, missions: &mut Missions) -> Commands {
         match cx.core.running_plan().and(cx.time_unit_ms()) {
             Some(unit_ms) => judge_deadlines(cx, missions, unit_ms, std::mem::take(&mut self.is_new_plan)),
             None => Commands::default(),
@@ -434,7 +434,7 @@ impl Rounds {
     }
 
     /// Asks for the next round if the running plan may be a detour, or other missions can be admitted.
-    pub fn reconsider(&mut self, cx: &mut Context, missions: &mut Missions) {
+    pub(crate) fn reconsider(&mut self, cx: &mut Context, missions: &mut Missions) {
         if cx.epochs.allows(&cx.core, Cause::HungStep) && self.standstill.give_way(cx, missions) {
             cx.epochs.request(&mut cx.core, Cause::HungStep);
             return;

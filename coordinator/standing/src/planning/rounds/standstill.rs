@@ -17,7 +17,7 @@ pub(super) struct Standstill(Option<Tick>);
 
 impl Standstill {
     /// Has the running missions wait for the stuck steps, if that lets others in. Says whether the round has to end.
-    pub fn give_way(&mut self, cx: &Context, missions: &mut Missions) -> bool {
+    pub(crate) fn give_way(&mut self, cx: &Context, missions: &mut Missions) -> bool {
         let stuck = Vec::from_iter(cx.unavailable.in_force().filter(|it| it.stuck_step().is_some()).cloned());
         let stands = !stuck.is_empty() && cx.core.view().status().attempts.len() <= stuck.len();
         if !self.has_lasted(stands, cx.core.now()) {

@@ -1,6 +1,6 @@
 //! What came of one task of a set.
 
-use lamma_coordinator::result::{Deviation, OutcomeKind, RunResult};
+use lamma_planning::mission::result::{Deviation, OutcomeKind, RunResult};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -29,7 +29,6 @@ impl Finished {
     }
 }
 
-#[doc(hidden)]
 impl RunRecord for Finished {
     fn deviations(&self) -> Vec<Deviation> {
         in_json(&self.json)

@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::shell_word;
 use lamma_team::error::Failure;
 
 use super::Campaign;

@@ -5,15 +5,18 @@
 //! and repairs as the faults come.
 
 use lamma_team::fault::grammar::{Blow, Fault, Point, Whom};
-use lamma_team::fault::internal::Slowdown;
 
 use super::mark::Mark;
 use crate::fault::experiment::from_the_start;
 
 /// The faults of the run that avoids these.
-pub fn foreseen(faults: &[Fault], slowdowns: &[Slowdown], team: &[&str], seed: u64) -> Vec<Fault> {
-    let left_out = |robot: &str| Fault::Process(Whom::Robot(robot.into()), Blow::Kill(None), Point::Time(0));
-    let slow = slowdowns.iter().flat_map(|slowdown| slowdown.robots(team, seed));
+pub fn foreseen(faults: &[Fault], team: &[&str], seed: u64) -> Vec<Fault> {
+    let left_out =
+        |robot: &str| Fault::Process(Whom::Robot(robot.into()), Blow::Kill(None), Point::Time(0.0));
+    let slow = faults.iter().flat_map(|fault| match fault {
+        Fault::Slowdown(slowdown) => slowdown.robots(team, seed),
+        _ => Vec::new(),
+    });
     let mut known = Vec::new();
     for fault in faults.iter().filter_map(from_the_start).chain(slow.map(left_out)) {
         if !known.contains(&fault) {
@@ -31,16 +34,20 @@ pub fn better(first: Mark, second: Mark) -> Mark {
 
 #[cfg(test)]
 mod tests {
-    use lamma_team::fault::internal::slowdowns;
 
     use super::*;
 
     #[test]
     fn it_leaves_out_slow_and_lost_robots_and_knows_changes_from_the_start() {
-        let faults = ["kill r1 at time 7", "fail r2 at time 3", "disturb r3 at time 5 set (not (open d1))"];
+        let faults = [
+            "kill r1 at time 7",
+            "fail r2 at time 3",
+            "disturb r3 at time 5 set (not (open d1))",
+            "slow r1 at time 2 by 4",
+            "slow r2 at time 9 by 2",
+        ];
         let faults = faults.map(|fault| fault.parse().unwrap());
-        let slow = slowdowns(&["slow r1 at time 2 by 4".into(), "slow r2 at time 9 by 2".into()]).unwrap();
-        let known = foreseen(&faults, &slow, &["r1", "r2", "r3"], 0);
+        let known = foreseen(&faults, &["r1", "r2", "r3"], 0);
         assert_eq!(
             Vec::from_iter(known.iter().map(Fault::to_string)),
             ["kill r1 at time 0", "disturb r3 at time 0 set (not (open d1))", "kill r2 at time 0"]

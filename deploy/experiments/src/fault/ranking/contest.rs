@@ -5,10 +5,9 @@
 
 use std::path::Path;
 
-use lamma_coordinator::result::Deviation;
+use lamma_planning::mission::result::Deviation;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
-use lamma_team::fault::internal::{Injection, slowdowns};
 use lamma_team::fault::sweep::Course;
 use lamma_team::run::spec::RunSpec;
 
@@ -19,7 +18,7 @@ use super::standings::Round;
 use crate::engine::deviations::RunRecord;
 use crate::engine::method::{Repeatable, figures_of, is_logical, is_worth_repeating, repeat_stored};
 use crate::engine::runner;
-use crate::fault::experiment::{KEPT_FOLDERS, Pair, Plan, Scenario, Workspace, folder_of};
+use crate::fault::experiment::{Case, KEPT_FOLDERS, Pair, Plan, Workspace, folder_of};
 use crate::fault::trial::Trial;
 
 /// A row of a ranking.
@@ -47,7 +46,7 @@ impl Contest {
         for subject in &self.plan.subjects {
             let team = Course::unknown(subject.spec.source.robot_names());
             for line in self.plan.arms.iter().filter_map(|arm| subject.lines(arm)).flatten() {
-                let choices = team.injections(line, 0, &[]).map_err(Failure::bad_input)?;
+                let choices = team.faults(line, 0, &[]).map_err(Failure::bad_input)?;
                 if choices.iter().flatten().any(|choice| choice.time().is_none()) {
                     return Err(Failure::bad_input(format!(
                         "`{line}` would not strike every method alike: a ranking needs faults at logical times, such as \
@@ -63,18 +62,18 @@ impl Contest {
     pub fn run(&self, place: &Workspace) -> Result<Option<Ranking>, Failure> {
         let Some(pairs) = self.plan.twins(place)? else { return Ok(None) };
         let left_out = Vec::from_iter(pairs.iter().filter_map(|pair| self.left_out(pair)));
-        let cases = self.plan.scenarios(&pairs)?;
+        let cases = self.plan.cases(&pairs)?;
         if cases.is_empty() {
             let why = left_out.first().map_or("no fault applies to a task", |first| &first.why);
             return Err(Failure::bad_input(format!("there is no case to rank the methods on: {why}")));
         }
-        let name = |scenario: &Scenario| {
-            let pair = &pairs[scenario.case.pair];
-            format!("{}: {}", self.plan.name_of(pair.subject, pair.seed), scenario.lines().join(" + "))
+        let name = |case: &Case| {
+            let pair = &pairs[case.pair];
+            format!("{}: {}", self.plan.name_of(pair.subject, pair.seed), case.lines().join(" + "))
         };
         let names = Vec::from_iter(cases.iter().map(name));
         let run_in =
-            |case: usize, runs: &Path| self.round(runs, &pairs[cases[case].case.pair], &cases[case], case);
+            |case: usize, runs: &Path| self.round(runs, &pairs[cases[case].pair], &cases[case], case);
         if self.methods.iter().flat_map(|method| &method.specs).any(is_worth_repeating) {
             repeat_stored(&place.log, "case", &names, run_in)?;
         }
@@ -107,39 +106,38 @@ impl Contest {
         Some(LeftOut { task: self.plan.subjects[pair.subject].name.clone(), seed: pair.seed, why })
     }
 
-    fn round(&self, runs: &Path, pair: &Pair, scenario: &Scenario, case: usize) -> Result<Round, Failure> {
+    fn round(&self, runs: &Path, pair: &Pair, case: &Case, index: usize) -> Result<Round, Failure> {
         let twin = pair.twin.as_ref().map_err(|failure| Failure::fault(&failure.text))?;
-        let mark = |spec: &RunSpec, faults: &[Fault], ongoing: &[Injection], folder: &Path| {
+        let mark = |spec: &RunSpec, faults: &[Fault], folder: &Path| {
             let spec = RunSpec { seed: pair.seed, ..spec.clone() };
-            let trial = Trial::run(&spec, self.plan.bus, folder, faults, ongoing, Some(twin))?;
+            let trial = Trial::run(&spec, self.plan.bus, folder, faults, Some(twin))?;
             Ok::<_, Failure>(Mark::of(&trial, twin, self.deadline))
         };
-        let (subject, faults) = (&self.plan.subjects[pair.subject], &scenario.case.faults);
-        let (ongoing, slow) = (&scenario.ongoing, slowdowns(&scenario.lines()).map_err(Failure::bad_input)?);
-        let reference = |spec, way: &str, faults, ongoing| {
-            let folder = runs.join(format!("clairvoyant-{}-{way}", case + 1));
-            let mark = mark(spec, faults, ongoing, &folder)?;
+        let (subject, faults) = (&self.plan.subjects[pair.subject], &case.faults);
+        let reference = |spec, way: &str, faults| {
+            let folder = runs.join(format!("clairvoyant-{}-{way}", index + 1));
+            let mark = mark(spec, faults, &folder)?;
             if !mark.is_broken() {
                 // What cannot be removed only takes space.
                 let _ = std::fs::remove_dir_all(folder);
             }
             Ok::<_, Failure>(mark)
         };
-        let known = foreseen(faults, &slow, &subject.spec.source.robot_names(), pair.seed);
-        let avoiding = reference(&subject.spec, "avoiding", &known, &[])?;
-        let repairing = reference(&subject.spec, "repairing", faults, ongoing)?;
+        let known = foreseen(faults, &subject.spec.source.robot_names(), pair.seed);
+        let avoiding = reference(&subject.spec, "avoiding", &known)?;
+        let repairing = reference(&subject.spec, "repairing", faults)?;
         // A deviation of the worse run may be why it is worse.
         let deviations = [avoiding.deviations.as_slice(), &repairing.deviations].concat();
         let mut marks = Vec::new();
-        for (index, method) in self.methods.iter().enumerate() {
-            let folder = folder_of(runs, run_number(case, index, self.methods.len()));
-            marks.push(mark(&method.specs[pair.subject], faults, ongoing, &folder)?);
+        for (row, method) in self.methods.iter().enumerate() {
+            let folder = folder_of(runs, run_number(index, row, self.methods.len()));
+            marks.push(mark(&method.specs[pair.subject], faults, &folder)?);
         }
         Ok(Round {
             task: subject.name.clone(),
             seed: pair.seed,
-            fault: scenario.lines().join(" + "),
-            case: scenario.identity,
+            fault: case.lines().join(" + "),
+            case: case.identity,
             clairvoyant: Mark { deviations, ..better(avoiding, repairing) },
             marks,
         })

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::result::{Deviation, OutcomeKind};
 use lamma_pddl::ast::GroundAtom;
+use lamma_planning::mission::result::{Deviation, OutcomeKind};
 use serde::{Deserialize, Serialize};
 
 use crate::fault::constraints::TOLERANCE;
@@ -45,7 +45,7 @@ impl Mark {
             outcome: result.outcome,
             why,
             landed: evidence.iter().all(|one| one.landed),
-            deviations: result.details.deviations.clone(),
+            deviations: result.deviations.clone(),
         }
     }
 
@@ -58,12 +58,12 @@ impl Mark {
     }
 
     /// Its makespan divided by that of the reference, if both completed the mission.
-    pub fn ratio(&self, reference: &Mark) -> Option<f64> {
+    pub(crate) fn ratio(&self, reference: &Mark) -> Option<f64> {
         Some(self.makespan? / reference.makespan.filter(|makespan| *makespan > 0.0)?)
     }
 
     /// Whether the run shows a defect, of lamma or of a plugged-in program, and not only a weak method.
-    pub fn is_broken(&self) -> bool {
+    pub(crate) fn is_broken(&self) -> bool {
         self.is_unsafe || self.outcome == OutcomeKind::Error
     }
 }

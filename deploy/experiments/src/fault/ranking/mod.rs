@@ -11,5 +11,6 @@ mod output;
 mod standings;
 
 pub use contest::{Contest, Method};
-pub use examples::{check_python, write_examples, write_package};
+pub(crate) use examples::write_package;
+pub use examples::{check_python, write_examples};
 pub use output::Ranking;

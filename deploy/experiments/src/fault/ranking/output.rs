@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_coordinator::result::OutcomeKind;
+use lamma_planning::mission::result::OutcomeKind;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use serde::Serialize;

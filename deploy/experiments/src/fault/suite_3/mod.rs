@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
-use lamma_world::internal::write_new;
+use lamma_world::write_new;
 
 use self::site::{ROBOTS, Site, both_ways};
 

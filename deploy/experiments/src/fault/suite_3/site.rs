@@ -1,7 +1,7 @@
 //! The files of a world of suite 3.
 
 use lamma_domains::seed::Seed;
-use lamma_world::internal::Generator;
+use lamma_world::Generator;
 
 use super::floor::{self, Lane, Place};
 

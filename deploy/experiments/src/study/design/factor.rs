@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use lamma_domains::nearest;
 use lamma_team::error::Failure;
-use lamma_team::fault::internal::has_rate;
+use lamma_team::fault::has_rate;
 use lamma_team::fault::sweep::{MOST_LINES, lists};
 use toml::Value;
 

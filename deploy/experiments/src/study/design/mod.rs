@@ -16,9 +16,8 @@ use std::path::Path;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Blow, Fault, Weather};
-use lamma_team::fault::internal::Injection;
 use lamma_team::fault::sweep::Course;
-use lamma_team::inject::internal::Arrivals;
+use lamma_team::inject::Arrivals;
 use lamma_team::text::plain;
 use serde::{Deserialize, Serialize};
 
@@ -367,7 +366,7 @@ impl Design {
     }
 
     /// The transports that it uses.
-    pub fn buses(&self) -> Vec<Transport> {
+    pub(crate) fn buses(&self) -> Vec<Transport> {
         let buses = self.first_runs().map(|run| self.bus(&run.cell));
         BTreeMap::from_iter(buses.map(|bus| (bus.name(), bus))).into_values().collect()
     }
@@ -378,31 +377,28 @@ impl Design {
     }
 
     /// A draw of each line of faults. Neither the team nor the seed changes a fault's kind, or the kind of its moment.
-    fn sample_faults(&self) -> impl Iterator<Item = Injection> {
+    fn sample_faults(&self) -> impl Iterator<Item = Fault> {
         let (course, lines) = (Course::unknown(["robot"]), self.faults().0.into_iter().flatten());
         // A wrong line is refused when the study is checked.
-        lines.flat_map(move |line| course.injections(&line, 0, &[]).unwrap_or_default().concat())
+        lines.flat_map(move |line| course.faults(&line, 0, &[]).unwrap_or_default().concat())
     }
 
     /// Whether some of its runs kill a robot or change the world at a step.
     pub(super) fn has_step_faults(&self) -> bool {
         self.sample_faults().any(|it| {
-            it.time().is_none()
-                && matches!(it.fault(), Some(Fault::World(..) | Fault::Process(_, Blow::Kill(None), _)))
+            it.time().is_none() && matches!(it, Fault::World(..) | Fault::Process(_, Blow::Kill(None), _))
         })
     }
 
     /// Whether some of its runs lose, delay or garble messages.
     pub(super) fn has_message_faults(&self) -> bool {
-        self.sample_faults().any(|fault| matches!(fault, Injection::Fault(Fault::Link(..))))
-            || self.has_bus_faults()
+        self.sample_faults().any(|fault| matches!(fault, Fault::Link(..))) || self.has_bus_faults()
     }
 
     /// Whether the seed draws the messages that those faults hit.
     pub(super) fn has_drawn_messages(&self) -> bool {
         let is_drawn = |weather: Weather| weather != Weather::Cut && !weather.is_calm();
-        self.sample_faults()
-            .any(|it| matches!(it, Injection::Fault(Fault::Link(_, weather, ..)) if is_drawn(weather)))
+        self.sample_faults().any(|it| matches!(it, Fault::Link(_, weather, ..) if is_drawn(weather)))
             || self.has_bus_faults()
     }
 

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use lamma_lm::internal::has_secret;
-use lamma_protocol::internal::shell_word;
+use lamma_lm::has_secret;
+use lamma_protocol::shell_word;
 use lamma_team::error::Failure;
 use toml::Value;
 
@@ -184,7 +184,7 @@ fn add_task_file(
 /// Adds the CSV files that a site file names, beside its copy, and gives the paths of their copies.
 fn add_site_tables(inputs: &mut Inputs, site: &Path, copy: &Path) -> Result<Vec<String>, Failure> {
     let mut copies = Vec::new();
-    for table in lamma_site::internal::csv_files(site)? {
+    for table in lamma_site::csv_files(site)? {
         let relative = table.strip_prefix(site.parent().unwrap_or(Path::new(""))).ok().and_then(below);
         let Some(copy) = relative.map(|it| copy.with_file_name(it)).filter(|copy| !is_output(copy)) else {
             return Err(Failure::bad_input(format!(

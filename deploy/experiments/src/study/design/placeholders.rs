@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::shell_word;
 
 use super::file::key_of;
 

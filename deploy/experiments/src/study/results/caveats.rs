@@ -6,6 +6,7 @@ use lamma_team::text::plain;
 
 use super::measures::View;
 use super::selection::Selection;
+use super::stored::{of_halts, of_step_faults};
 use super::table::{Finished, Measurements};
 use crate::engine::deviations::{ATTEMPTS, RunRecord, by_code};
 use crate::study::design::Design;
@@ -33,39 +34,6 @@ pub fn of(design: &Design, runs: &[(usize, Finished)]) -> Vec<String> {
     sentences.extend(of_halts(design, runs));
     sentences.extend(of_step_faults(design, runs));
     sentences
-}
-
-/// Before release 0.1.8, an arrival or a fault held the whole team up. Such runs cannot be compared with later ones.
-fn of_halts(design: &Design, runs: &[(usize, Finished)]) -> Option<String> {
-    let has_arrivals =
-        |run: usize| design.options(&design.run(run).cell).iter().any(|it| it.starts_with("--arrivals"));
-    let has_faults = design.faults().0.iter().any(|faults| !faults.is_empty());
-    let affected = runs.iter().filter(|(run, _)| has_faults || has_arrivals(*run));
-    let (continuing, halting): (Vec<_>, Vec<_>) =
-        affected.partition(|(_, run)| run.provenance.as_ref().is_some_and(|it| it.steps_continue));
-    (!continuing.is_empty() && !halting.is_empty()).then(|| {
-        format!(
-            "{} of {} runs were made by an earlier release, in which each \
-             arrival or fault at a logical time paused \
-             the whole team, and failed steps took no time. These runs cannot be compared with the others: \
-             rerun the study in a new folder.",
-            halting.len(),
-            runs.len()
-        )
-    })
-}
-
-/// Before release 0.1.9, so did a fault that a step triggers.
-fn of_step_faults(design: &Design, runs: &[(usize, Finished)]) -> Option<String> {
-    let is_old =
-        |(_, run): &&(usize, Finished)| !run.provenance.as_ref().is_some_and(|it| it.sequences_step_faults);
-    let (old, all) = (runs.iter().filter(is_old).count(), runs.len());
-    (design.has_step_faults() && 0 < old && old < all).then(|| {
-        format!(
-            "{old} of {all} runs were made by an earlier release, in which each fault at a step paused the whole team. \
-             These runs cannot be compared with the others: rerun the study in a new folder."
-        )
-    })
 }
 
 /// The runs that `measure_with` has not measured.

@@ -59,7 +59,7 @@ impl Comparison {
         if self.quantity.kind == Kind::Magnitude { self.ratio } else { self.difference }
     }
 
-    pub fn is_significant(&self) -> bool {
+    pub(crate) fn is_significant(&self) -> bool {
         self.p < ALPHA
     }
 }
@@ -110,7 +110,7 @@ impl Comparisons {
     }
 
     /// The least number of cases with which a comparison of this family can be significant.
-    pub fn cases_needed(&self, family: Family) -> usize {
+    pub(crate) fn cases_needed(&self, family: Family) -> usize {
         let tests =
             self.0.iter().filter(|one| one.quantity.family == family && one.test.differing > 0).count();
         let is_enough = |cases: &usize| least_p(*cases) * tests.max(1) as f64 / family.weight() < ALPHA;
@@ -118,7 +118,7 @@ impl Comparisons {
     }
 
     /// The content of `pairs.csv`, which compares methods only.
-    pub fn csv(&self, view: &View<'_>, partial: bool) -> String {
+    pub(crate) fn csv(&self, view: &View<'_>, partial: bool) -> String {
         let dimensions =
             Vec::from_iter(view.table.dimensions.iter().map(|dimension| dimension.name.as_str()));
         let is_of_methods = view.compared + 1 == dimensions.len();

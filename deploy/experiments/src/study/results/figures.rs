@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_plot::internal::{Content, Estimate, Figure as Picture, Panel, Span};
+use lamma_plot::{Content, Estimate, Figure as Picture, Panel, Span};
 use serde_json::{Map, Value, json};
 
 use super::axis::Axis;
@@ -253,7 +253,7 @@ fn progress(view: &View<'_>) -> Option<Figure> {
         let others = Vec::from_iter(varied.iter().copied().filter(|index| Some(*index) != view.faults()));
         let title = [view.describe(setting, &others), baseline.get("faults_injected").as_str()?.to_string()];
         let title = Vec::from_iter(title.into_iter().filter(|part| !part.is_empty())).join(": ");
-        // The `plot.py` of 0.1.6 finds the runs by their folders, which a large study does not keep.
+        // A stored `plot.py` may find the runs by their folders, which a large study does not keep.
         let folders = Vec::from_iter(runs.iter().map(|row| row.map(|row| row.get("run"))));
         let lines = Vec::from_iter(runs.iter().map(|row| row.map(|row| line_of(view, row))));
         let recipe = json!({ "runs": folders, "lines": lines });

@@ -55,7 +55,7 @@ impl<'a> View<'a> {
     }
 
     /// Whether the answer speaks of this quantity.
-    pub fn is_in_answer(&self, quantity: Quantity) -> bool {
+    pub(crate) fn is_in_answer(&self, quantity: Quantity) -> bool {
         quantity == self.headline || self.beside.contains(&quantity)
     }
 
@@ -69,40 +69,40 @@ impl<'a> View<'a> {
     }
 
     /// The compared level of each run that pursued another goal than the first run of its case.
-    pub fn other_goals(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn other_goals(&self) -> impl Iterator<Item = usize> {
         self.table.rows().filter(|row| row.get(SAME_GOAL) == false).map(|row| row.run.cell[self.compared])
     }
 
     /// The names of what is compared. The first is the baseline.
-    pub fn names(&self) -> &'a [String] {
+    pub(crate) fn names(&self) -> &'a [String] {
         &self.table.dimensions[self.compared].levels
     }
 
     /// The cell of a setting with one of the compared levels.
-    pub fn cell(&self, setting: &[usize], level: usize) -> Cell {
+    pub(crate) fn cell(&self, setting: &[usize], level: usize) -> Cell {
         with_level(setting, self.compared, level)
     }
 
     /// The dimensions in which the settings differ.
-    pub fn varied(&self) -> Vec<usize> {
+    pub(crate) fn varied(&self) -> Vec<usize> {
         let is_varied =
             |index: &usize| *index != self.compared && self.table.dimensions[*index].levels.len() > 1;
         (0..self.table.dimensions.len()).filter(is_varied).collect()
     }
 
     /// The dimension of the faults.
-    pub fn faults(&self) -> Option<usize> {
+    pub(crate) fn faults(&self) -> Option<usize> {
         self.table.dimensions.iter().position(|dimension| dimension.name.eq_ignore_ascii_case("faults"))
     }
 
     /// Those of the dimensions that a quantity depends on. The transport benchmark has no faults.
-    pub fn bearing_on(&self, quantity: Quantity, dimensions: &[usize]) -> Vec<usize> {
+    pub(crate) fn bearing_on(&self, quantity: Quantity, dimensions: &[usize]) -> Vec<usize> {
         let is_of_transport = quantity.measure.unit == Unit::Seed;
         dimensions.iter().copied().filter(|index| !is_of_transport || Some(*index) != self.faults()).collect()
     }
 
     /// The levels of these dimensions in words, such as `robots = 4, faults = none`.
-    pub fn describe(&self, cell: &[usize], dimensions: &[usize]) -> String {
+    pub(crate) fn describe(&self, cell: &[usize], dimensions: &[usize]) -> String {
         let level = |index: &usize| {
             let dimension = &self.table.dimensions[*index];
             format!("{} = {}", dimension.name, dimension.levels[cell[*index]])

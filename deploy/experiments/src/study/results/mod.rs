@@ -10,6 +10,7 @@ mod maps;
 mod measures;
 mod page;
 mod selection;
+mod stored;
 mod table;
 mod tables;
 mod warnings;
@@ -129,7 +130,7 @@ pub fn summarise(
     let mut of_log = warnings::failed_barriers(&measurements);
     of_log.extend(warnings::unchecked_runs(&measurements));
     of_log.extend(warnings::cut_short_draws(&measurements));
-    of_log.extend(warnings::early_draws(design, &measurements));
+    of_log.extend(stored::early_draws(design, &measurements));
     of_log.extend(unchecked);
     of_log.extend(unprinted.iter().cloned());
     if numbering.has_added_methods() {

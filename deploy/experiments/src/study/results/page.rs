@@ -1,7 +1,7 @@
 //! A study's `report.html`, with its answer, warnings, figures and tables: one file without scripts, which needs no
 //! network.
 
-use lamma_plot::internal::escaped;
+use lamma_plot::escaped;
 
 use super::figures::Figure;
 use crate::study::design::Design;
@@ -41,7 +41,7 @@ pub struct Page<'a> {
 }
 
 impl Page<'_> {
-    pub fn html(&self, version: &str) -> String {
+    pub(crate) fn html(&self, version: &str) -> String {
         let items = |texts: &mut dyn Iterator<Item = String>| {
             String::from_iter(texts.map(|text| format!("<li>{}</li>\n", escaped(&text))))
         };

@@ -58,7 +58,7 @@ impl Selection {
         }
     }
 
-    pub fn cost(&self) -> Option<Quantity> {
+    pub(crate) fn cost(&self) -> Option<Quantity> {
         self.further.iter().find(|(key, _)| *key == COST.measure.key).map(|(_, quantity)| *quantity)
     }
 }

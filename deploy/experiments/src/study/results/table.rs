@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use lamma_coordinator::result::Deviation;
 use lamma_domains::seed::Seed;
+use lamma_planning::mission::result::Deviation;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -21,9 +21,10 @@ use crate::scale::Spread;
 use crate::study::design::{Design, Planned};
 use crate::study::host::Host;
 use crate::study::numbering::Numbering;
-use crate::study::provenance::{FIRST_VERSION, Provenance};
+use crate::study::provenance::Provenance;
 use crate::study::repetition::Repetition;
 use crate::study::script::Scores;
+use crate::study::stored::FIRST_VERSION;
 use crate::study::worker::case::Case;
 
 /// A run as the log holds it.
@@ -33,7 +34,7 @@ pub struct Finished {
     /// No other run of the study shared the cores with it.
     pub is_alone: bool,
     pub host: Host,
-    /// None in the logs of 0.1.6.
+    /// None where the log has none.
     #[serde(default)]
     pub provenance: Option<Provenance>,
 }
@@ -163,7 +164,8 @@ pub fn of(
             (json!(measures), json!(scores.get(&number).and_then(|it| it.as_ref().ok())));
         fields.extend(selection.further.iter().map(|(key, it)| (it.measure.key, measures[*key].clone())));
         fields.extend(selection.of_script.iter().map(|it| (it.measure.key, scores[it.measure.key].clone())));
-        let case = case_of(world, faults.iter().map(String::as_str), seed);
+        let case =
+            case_of(world, &Vec::from_iter(faults.iter().filter_map(|fault| fault.parse().ok())), seed);
         let run = Run { seed, cell, case, is_completed };
         if is_disturbed { table.push_disturbed(run, fields) } else { table.push(run, fields) }
     }

@@ -7,8 +7,7 @@ use super::comparisons::Comparisons;
 use super::measures::View;
 use super::table::Measurements;
 use crate::engine::runs::Row;
-use crate::study::design::Design;
-use crate::study::provenance::FIRST_VERSION;
+use crate::study::stored::FIRST_VERSION;
 
 pub const ADDED_METHODS: &str = "A method was added later, so its wall-clock times may have been \
     measured under a different load or on a different host.";
@@ -126,17 +125,6 @@ pub fn cut_short_draws(measurements: &Measurements) -> Option<String> {
         format!(
             "In {count} cases, the `random` fault times were sampled from a plan whose search was stopped by \
              a time limit. All methods ran with the same faults, but another host may sample different ones."
-        )
-    })
-}
-
-/// The cases of an earlier release, which has drawn `random` for the task without the options that make it longer.
-pub fn early_draws(design: &Design, measurements: &Measurements) -> Option<String> {
-    let count = measurements.cases.values().filter(|case| case.variants.is_none()).count();
-    (count > 0 && !design.to_draw().variants.is_empty()).then(|| {
-        format!(
-            "In {count} cases, an earlier release sampled `random` without allowing for arrivals and travel \
-             times, so the faults may all occur at the start: rerun the study in a new folder."
         )
     })
 }

@@ -8,14 +8,14 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-use lamma_coordinator::result::{DeviationCode, OutcomeKind};
 use lamma_planner::Interpreter;
+use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_roles::Roles;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
-use lamma_team::fault::internal::Injection;
+use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
-use lamma_team::inject::internal::Arrivals;
+use lamma_team::inject::Arrivals;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::watch::Silent;
@@ -50,11 +50,11 @@ pub struct Case {
     /// Equal for equal worlds.
     pub world: u64,
     pub robots: usize,
-    /// The size of the map. None if the world has no type for places, and in the logs of releases up to 0.1.8.
+    /// The size of the map. None if the world has no type for places, or the log has no size.
     #[serde(default)]
     pub places: Option<usize>,
     pub faults: Drawn,
-    /// The same for each of [`ToDraw::variants`]. None in the logs of 0.1.7, whose runs have all met `faults`.
+    /// The same for each of [`ToDraw::variants`]. None in a log whose runs have all met `faults`.
     #[serde(default)]
     pub variants: Option<Vec<(Vec<String>, Drawn)>>,
     /// A time limit has ended the plan that the faults were drawn from, so another host may draw others.
@@ -64,7 +64,7 @@ pub struct Case {
 
 impl Case {
     /// The subject's world must have been written.
-    pub fn draw(subject: &Subject, wanted: &ToDraw, resolve: Resolve) -> Result<Case, Failure> {
+    pub(crate) fn draw(subject: &Subject, wanted: &ToDraw, resolve: Resolve) -> Result<Case, Failure> {
         let spec_with = |options: &[String]| {
             subject.spec(&[&ESTIMATE.map(String::from), options].concat(), resolve).map(|(spec, _)| spec)
         };
@@ -75,7 +75,8 @@ impl Case {
             is_cut_short |= is_cut;
             let team = spec.source.robot_names();
             let levels = wanted.faults.iter().map(|lines| draw(lines, &team, course.as_ref(), subject.seed));
-            levels.collect::<Result<Drawn, Failure>>()
+            let written = |faults: Vec<Fault>| faults.into_iter().map(String::from).collect();
+            levels.map(|faults| faults.map(written)).collect::<Result<Drawn, Failure>>()
         };
         let spec = spec_with(&[])?;
         let faults = draw_levels(&spec)?;
@@ -87,7 +88,7 @@ impl Case {
     }
 
     /// The faults of the runs in a cell.
-    pub fn faults_in(&self, design: &Design, cell: &[usize]) -> &[String] {
+    pub(crate) fn faults_in(&self, design: &Design, cell: &[usize]) -> &[String] {
         &self.variant(&design.lengthening(cell)).unwrap_or(&self.faults)[design.fault_level(cell)]
     }
 
@@ -129,15 +130,15 @@ pub fn draw(
     team: &[&str],
     estimate: Option<&Course>,
     seed: u64,
-) -> Result<Vec<String>, Failure> {
+) -> Result<Vec<Fault>, Failure> {
     let unknown = Course::unknown(team.iter().copied());
-    let mut drawn: Vec<Injection> = Vec::new();
+    let mut drawn: Vec<Fault> = Vec::new();
     for line in lines {
         let course = estimate.filter(|_| is_random(line)).unwrap_or(&unknown);
-        let choices = course.injections(line, seed, &drawn).map_err(Failure::bad_input)?;
+        let choices = course.faults(line, seed, &drawn).map_err(Failure::bad_input)?;
         drawn.extend(choices.into_iter().take(1).flatten());
     }
-    Ok(drawn.iter().map(ToString::to_string).collect())
+    Ok(drawn)
 }
 
 /// Plans the task quickly, and gives the course from which random moments are drawn. None if no plan is found. The flag
@@ -149,7 +150,7 @@ fn estimate(spec: &RunSpec) -> Result<(Option<Course>, bool), Failure> {
     solve.options.arrivals = None;
     let launched =
         measured(solve, Arc::new(spec.world()?), Transport::Inproc, folder.path(), &mut Silent)?.launched?;
-    let deviations = &launched.result.details.deviations;
+    let deviations = &launched.result.deviations;
     // The engine draws again after such a failure.
     if let Some(deviation) = deviations.iter().find(|deviation| deviation.is_external()) {
         return Err(Failure::of(deviation.clone()));
@@ -187,8 +188,9 @@ mod tests {
     fn every_robot_and_every_time_of_the_first_half_is_drawn() {
         let (team, kill) = (["a", "b"], ["kill any at time random".to_string()]);
         let course = first_half(&team, 0.0..7.0, 10);
-        let drawn =
-            BTreeSet::from_iter((0..100).flat_map(|seed| draw(&kill, &team, Some(&course), seed).unwrap()));
+        let drawn = BTreeSet::from_iter(
+            (0..100).flat_map(|seed| draw(&kill, &team, Some(&course), seed).unwrap()).map(String::from),
+        );
         let all = team.map(|robot| [1, 2, 3].map(|time| format!("kill {robot} at time {time}"))).concat();
         assert_eq!(Vec::from_iter(drawn), all);
     }

@@ -8,7 +8,7 @@ use std::process::{ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use lamma_coordinator::result::{Deviation, DeviationCode};
+use lamma_planning::mission::result::{Deviation, DeviationCode};
 use lamma_team::error::Failure;
 use lamma_team::permissions::Permissions;
 use serde::de::DeserializeOwned;

@@ -1,8 +1,8 @@
 //! The requests that a study sends to its worker processes as JSON, one per process. Paths are relative to the study's
 //! folder.
 
-use lamma_coordinator::Steps;
-use lamma_coordinator::result::Deviation;
+use lamma_planning::mission::method::Steps;
+use lamma_planning::mission::result::Deviation;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
@@ -54,7 +54,7 @@ pub struct Refusal {
 
 impl Subject {
     /// Its run with these options of `lamma run`, without faults.
-    pub fn spec(&self, options: &[String], resolve: Resolve) -> Result<(RunSpec, Transport), Failure> {
+    pub(crate) fn spec(&self, options: &[String], resolve: Resolve) -> Result<(RunSpec, Transport), Failure> {
         let task = &self.task;
         let agent_types = task.agent_types.iter().map(|name| format!("--agent-type={name}"));
         let mut campaign = Campaign {

@@ -48,7 +48,7 @@ pub fn serve_order(resolve: Resolve) -> Result<u8, Failure> {
     std::thread::Builder::new().spawn(watch).map_err(Failure::fault)?;
     let here = std::env::current_dir().map_err(Failure::fault)?;
     let refusal = |failure: Failure| {
-        let mut deviations = failure.deviations();
+        let mut deviations = failure.deviations.clone();
         deviations.iter_mut().for_each(|it| it.text = without_prefix(&it.text, &here));
         Refusal { code: failure.code, text: without_prefix(&failure.text, &here), deviations }
     };
@@ -128,7 +128,9 @@ fn observe(
     // The run of a study that was killed may still be writing when the next attempt begins.
     let draft = world::draft_beside(folder)?;
     let working = draft.path().join(folder.file_name().unwrap_or_default());
-    let mut observation = Observation::of(&RunSpec { inject: run.faults, ..spec }, bus, &working)?;
+    let inject = run.faults.iter().map(|fault| fault.parse()).collect::<Result<_, _>>();
+    let inject = inject.map_err(Failure::bad_input)?;
+    let mut observation = Observation::of(&RunSpec { inject, ..spec }, bus, &working)?;
     let here = std::env::current_dir().map_err(Failure::fault)?;
     let relative = |text: &str| without_prefix(&replaced(text, &working, folder), &here);
     let why = relative(&observation.why);

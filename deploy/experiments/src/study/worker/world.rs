@@ -4,11 +4,10 @@
 use std::path::Path;
 use std::time::Duration;
 
-use lamma_layout::internal::{Options, import};
+use lamma_layout::{Options, import};
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
-use lamma_world::Shipped;
-use lamma_world::internal::Disconnected;
+use lamma_world::{Disconnected, Shipped};
 
 use super::order::Subject;
 use crate::study::design::placeholders::filled;
@@ -37,7 +36,7 @@ pub fn write(subject: &Subject) -> Result<(), Failure> {
             example.parse::<Shipped>().map_err(Failure::bad_input)?.write(&name, *robots, *goals, seed)?;
         }
         Source::Map(map) => drop(import(Path::new(&map.file), &name, &options(map, seed))?),
-        Source::Site(file) => drop(lamma_site::internal::generate(Path::new(file), &name)?),
+        Source::Site(file) => drop(lamma_site::generate(Path::new(file), &name)?),
         Source::Generator { command, values } => {
             let value = |placeholder: &str| match placeholder {
                 FOLDER => Some(name.display().to_string()),

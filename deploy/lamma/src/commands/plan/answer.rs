@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use lamma_planner::validate::CostKind;
-use lamma_protocol::internal::counted;
+use lamma_protocol::counted;
 use lamma_team::constrained_task::WrittenTask;
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -69,7 +69,7 @@ impl Answer {
     }
 
     /// The task was grounded.
-    pub fn grounded(&mut self, warnings: &[String]) {
+    pub(crate) fn grounded(&mut self, warnings: &[String]) {
         self.grounded_ms = Some(self.elapsed_ms());
         for warning in warnings {
             eprintln!("warning: {warning}");
@@ -78,7 +78,7 @@ impl Answer {
     }
 
     /// Another plan. The plan file always holds the best one, whole.
-    pub fn found(&mut self, plan: Found) -> Result<(), Failure> {
+    pub(crate) fn found(&mut self, plan: Found) -> Result<(), Failure> {
         // The classical search may count something other than the metric; the temporal one ranks its plans itself.
         let is_compared = self.has_preferences || matches!(plan, Found::Sequence(_)) && self.cheap_is_good;
         let sign = if self.cheap_is_good { 1.0 } else { -1.0 };
@@ -110,7 +110,7 @@ impl Answer {
     }
 
     /// The last search has proved that it has no plan. The exit code.
-    pub fn unsolvable(&mut self, reason: &str) -> u8 {
+    pub(crate) fn unsolvable(&mut self, reason: &str) -> u8 {
         if self.best.is_some() {
             return self.done(false);
         }
@@ -120,7 +120,7 @@ impl Answer {
     }
 
     /// The search stopped of itself. The exit code.
-    pub fn gave_up(&mut self, reason: &str) -> u8 {
+    pub(crate) fn gave_up(&mut self, reason: &str) -> u8 {
         if self.best.is_some() {
             return self.done(false);
         }
@@ -131,7 +131,7 @@ impl Answer {
 
     /// A limit is reached: the best plan so far is the answer. The exit code; none if the answer was given
     /// already.
-    pub fn stopped(&mut self, reason: &str) -> Option<u8> {
+    pub(crate) fn stopped(&mut self, reason: &str) -> Option<u8> {
         if self.closed {
             return None;
         }
@@ -144,7 +144,7 @@ impl Answer {
     }
 
     /// Nothing more is said.
-    pub fn close(&mut self) {
+    pub(crate) fn close(&mut self) {
         self.closed = true;
     }
 

@@ -1,9 +1,8 @@
 //! A plan that was found, with its true cost as the plain interpreter sees it: a sequence of actions, or where the domain
 //! has durative ones, actions with their times.
 
-use lamma_planner::internal::{PlanSteps, Validator};
 use lamma_planner::validate::CostKind;
-use lamma_planner::{GroundAct, Plan, TimedStep, write_plan, write_timed_plan};
+use lamma_planner::{GroundAct, Plan, PlanSteps, TimedStep, Validator, write_plan, write_timed_plan};
 use lamma_team::error::Failure;
 use serde_json::{Value, json};
 
@@ -28,7 +27,7 @@ impl Found {
         })
     }
 
-    pub fn cost(&self) -> f64 {
+    pub(crate) fn cost(&self) -> f64 {
         match self {
             Found::Sequence(Plan { cost, .. }) | Found::Timed { cost, .. } => *cost,
         }

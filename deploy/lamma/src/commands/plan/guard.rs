@@ -75,7 +75,7 @@ impl Guard {
     /// Calls `stop` from a thread of its own when the allowance is used up or a signal comes. To be called before work
     /// that may take long without a look at [`Guard::signalled`]: a thread takes longer to start than a small task to
     /// ground.
-    pub fn watch(&mut self) -> Result<(), Failure> {
+    pub(crate) fn watch(&mut self) -> Result<(), Failure> {
         let Some(stop) = self.stop.take() else { return Ok(()) };
         let (allowance, signalled) = (self.allowance, Arc::clone(&self.signalled));
         std::thread::Builder::new()
@@ -86,7 +86,7 @@ impl Guard {
     }
 
     /// Whether a signal came.
-    pub fn signalled(&self) -> &AtomicBool {
+    pub(crate) fn signalled(&self) -> &AtomicBool {
         &self.signalled
     }
 }

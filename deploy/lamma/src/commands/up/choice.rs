@@ -4,11 +4,10 @@
 use std::io::IsTerminal;
 use std::path::Path;
 
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::shell_word;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::{Likeness, has_real_robots_of, likeness, missions_left};
+use lamma_team::standing::{Likeness, TeamDir, has_real_robots_of, likeness, missions_left};
 use lamma_team::text::plain;
 
 /// The most open missions of a stopped team that a note names.

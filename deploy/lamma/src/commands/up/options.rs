@@ -4,12 +4,11 @@
 
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Args, Command, CommandFactory, FromArgMatches};
-use lamma_coordinator::internal::Tidy;
-use lamma_protocol::internal::shell_word;
+use lamma_machine::machine::Tidy;
+use lamma_protocol::shell_word;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::{Likeness, amend, likeness, transport, unchangeable};
+use lamma_team::standing::{Likeness, TeamDir, amend, likeness, transport, unchangeable};
 use serde_json::json;
 
 use crate::cli::{Cli, CommonArgs, RunArgs, UpArgs};
@@ -80,14 +79,15 @@ pub fn new_settings(
     let stored = RunSpec::read(team.path())?;
     let spec_with = |common: &CommonArgs| {
         let mut spec = spec_from(common, stored.source.clone());
-        spec.options.tidy = common.tidy.or(Tidy::Default);
+        spec.options.coordinator.tidy = common.tidy.or(Tidy::Default);
         spec
     };
     let plain = spec_with(&line.defaults);
     let mut amendment = amend(team, &asked.cloned().unwrap_or_else(|| spec_with(common)), &plain)?;
     // The default effort leaves no trace in a spec, and the parser does not know it as a default.
-    if let Some(effort) = common.effort.filter(|&effort| effort != amendment.spec.options.effort) {
-        amendment.spec.options.effort = effort;
+    if let Some(effort) = common.effort.filter(|&effort| effort != amendment.spec.options.coordinator.effort)
+    {
+        amendment.spec.options.coordinator.effort = effort;
         amendment.kept.retain(|key| key != EFFORT);
         amendment.changed.push(EFFORT.into());
     }
@@ -175,7 +175,7 @@ fn still_running() -> Failure {
 #[cfg(feature = "zenoh")]
 fn has_other_hosts(team: &TeamDir, args: &UpArgs) -> Result<bool, Failure> {
     let Some(listen) = &args.listen else { return Ok(false) };
-    let Some(hub) = lamma_team::standing::internal::hub(team)? else { return Ok(true) };
+    let Some(hub) = lamma_team::standing::hub(team)? else { return Ok(true) };
     let spec = RunSpec::read(team.path())?;
     let identity = args.identity.as_deref().map(std::path::absolute).transpose().map_err(Failure::fault)?;
     Ok(*listen != hub.listen

@@ -48,12 +48,14 @@ impl VehicleLink {
         })
     }
 
-    pub fn hello(&self) -> FromExecutor {
-        let mut hello = Hello::default();
-        hello.stop = true;
-        hello.recover = true;
-        hello.hold = true;
-        hello.ahead = Some(self.ahead.into());
+    pub(crate) fn hello(&self) -> FromExecutor {
+        let hello = Hello {
+            stop: true,
+            recover: true,
+            hold: true,
+            ahead: Some(self.ahead.into()),
+            ..Hello::default()
+        };
         FromExecutor::Hello(hello)
     }
 
@@ -79,7 +81,6 @@ impl VehicleLink {
             ToExecutor::Stop { id } => Command::Stop(id),
             ToExecutor::Hold => Command::Hold,
             ToExecutor::Proceed => Command::Proceed,
-            _ => return None,
         };
         self.driver.command(command);
         None

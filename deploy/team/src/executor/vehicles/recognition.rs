@@ -10,8 +10,7 @@ use lamma_roles::{Handling, Holder, Role};
 use lamma_structure::actions::{conjuncts, effects, has_actor, needs_no_robot, own_changes};
 use lamma_structure::{Battery, Roles, Structure, World, fillers, written};
 use lamma_vda5050::{Action as VehicleAction, Node, Refill};
-use lamma_world::Settings;
-use lamma_world::internal::{layout, positions, vehicles};
+use lamma_world::{Settings, layout, positions, vehicles};
 use thiserror::Error;
 
 use super::site::{Argument, Gauge, Opening, Place, Robot, Site, Skill};

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use lamma_vda5050::{Action, Belief, Drive, Node, Reading, Refill, StepKind, Vehicle, Work};
-use lamma_world::internal::{LayoutAction, LayoutEdge};
+use lamma_world::{LayoutAction, LayoutEdge};
 use serde::{Deserialize, Serialize};
 
 /// Names in keys are in lower case.
@@ -106,7 +106,7 @@ impl Argument {
 }
 
 impl Site {
-    pub fn file(folder: &Path) -> PathBuf {
+    pub(crate) fn file(folder: &Path) -> PathBuf {
         folder.join("robots").join("vehicles.json")
     }
 
@@ -117,7 +117,7 @@ impl Site {
         serde_json::from_slice(&bytes).map_err(|error| unusable(&error))
     }
 
-    pub fn vehicle(&self, robot: &str) -> Vehicle {
+    pub(crate) fn vehicle(&self, robot: &str) -> Vehicle {
         let name = self.robot(robot).and_then(|robot| robot.vehicle.as_deref()).unwrap_or(robot);
         let (manufacturer, serial) =
             name.split_once('/').map_or((None, name), |(maker, it)| (Some(maker), it));
@@ -235,7 +235,7 @@ impl Site {
     }
 
     /// The predicates of the facts from which [`Site::belief`] is made.
-    pub fn watched_predicates(&self) -> Vec<String> {
+    pub(crate) fn watched_predicates(&self) -> Vec<String> {
         let positions = self.places.values().map(|place| &place.predicate);
         BTreeSet::from_iter(positions.chain(&self.carrying)).into_iter().cloned().collect()
     }
@@ -281,7 +281,7 @@ impl Site {
     }
 
     /// The entries of `[layout.lanes]` that no robot's move has.
-    pub fn unused_lanes(&self) -> Vec<&str> {
+    pub(crate) fn unused_lanes(&self) -> Vec<&str> {
         let is_known = self.graphs.iter().any(|moves| !moves.is_empty());
         let is_unused = |key: &&String| {
             let lane = Vec::from_iter(key.split(' ').take(2)).join(" ");

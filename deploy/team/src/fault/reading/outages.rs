@@ -1,6 +1,6 @@
 //! Reads an outage in logical time: `pause r1 at time 5 for 20`, `cut each at rate 0.02 for 5`.
 
-use lamma_protocol::internal::OutageCause;
+use lamma_protocol::OutageCause;
 
 use super::{Reader, Word, Wrong};
 use crate::fault::grammar::Point;
@@ -126,7 +126,7 @@ impl Reader<'_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::fault::reading::injections;
+    use crate::fault::grammar::Fault;
 
     #[test]
     fn an_outage_or_a_fractional_time_is_read_as_it_is_written() {
@@ -143,7 +143,7 @@ mod tests {
             "disturb r1 at time 0.25 set (not (open d1))",
             "slow r1 at time 2.5 by 2 for 0.5",
         ] {
-            assert_eq!(injections(&[text.into()]).expect(text)[0].to_string(), text);
+            assert_eq!(text.parse::<Fault>().expect(text).to_string(), text);
         }
     }
 
@@ -165,7 +165,7 @@ mod tests {
             ("pause r1 at 2s for 5", "at", "add a unit"),
             ("pause coordinator before 2 for 5", "before", "a robot's step"),
         ] {
-            let wrong = injections(&[text.into()]).expect_err(text);
+            let wrong = text.parse::<Fault>().expect_err(text);
             assert!(wrong.what.contains(says) && &text[wrong.place.clone()] == word, "{wrong}");
         }
     }

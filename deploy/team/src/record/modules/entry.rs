@@ -14,7 +14,7 @@
 
 use std::fmt;
 
-use lamma_world::internal::printable;
+use lamma_world::printable;
 use serde::Serialize;
 
 use crate::text::plain;

@@ -47,13 +47,13 @@ impl Folder {
     }
 
     /// Adds a robot's PDDL problem. Returns the file's name.
-    pub fn add_problem(&mut self, robot: &str, text: &str) -> String {
+    pub(crate) fn add_problem(&mut self, robot: &str, text: &str) -> String {
         self.write(&format!("problem-{robot}.pddl"), text)
     }
 
     /// Adds a robot's domain, and returns the file's name. None for an agent of a factored task, which keeps its domain
     /// to itself.
-    pub fn add_domain(&self, robot: &str) -> Option<String> {
+    pub(crate) fn add_domain(&self, robot: &str) -> Option<String> {
         let name = format!("domain-{robot}.pddl");
         let (own, path) = (domain_file(&self.run, robot), self.run.join(FOLDER).join(&name));
         // A link takes no space, but not every file system has links.

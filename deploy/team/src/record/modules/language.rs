@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use lamma_lm::internal::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
+use lamma_lm::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
 
 use super::entry::{Module, ModuleCall};
 use super::folder::Folder;
@@ -42,6 +42,9 @@ fn write_exchange(run: &Path, exchange: &Exchange<'_>) {
         Verdict::Accepted => ("accepted".to_owned(), String::new()),
         Verdict::SentBack(objections) => ("sent back".to_owned(), objections.join("\n")),
         Verdict::Rejected(objections) => ("rejected, with no retries left".to_owned(), objections.join("\n")),
+        Verdict::Unrepaired(objections) => {
+            ("used, as the cassette has no repair".to_owned(), objections.join("\n"))
+        }
         Verdict::CutOff(why) => (format!("cut off: {why}"), String::new()),
         Verdict::Refused => ("refused".to_owned(), String::new()),
         Verdict::Failed(why) | Verdict::Overloaded(why) => (format!("failed: {why}"), String::new()),

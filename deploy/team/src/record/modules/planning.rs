@@ -4,16 +4,20 @@
 //! The coordinator's worker calls `PlanningLog::before` and `PlanningLog::after` around each piece of its work, which
 //! is what *job* means in this file. The limits below trade completeness for time and disk space.
 
+use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::combine::TimedStep;
-use lamma_coordinator::internal::{GIVEN, TeamPlan, who_planned};
-use lamma_coordinator::products::{Allocated, Product, bids, product};
-use lamma_coordinator::{Steps, Understanding, Understood, Work, WorkDone};
-use lamma_protocol::message::{Gate, PlanResult};
+use lamma_machine::machine::work::{Done, Work};
+use lamma_machine::products::{Allocated, Product, bids, product};
+use lamma_planning::mission::method::Steps;
+use lamma_planning::mission::understand::{MissionSpec, Understood};
+use lamma_planning::plan::given::GIVEN;
+use lamma_planning::plan::stages::who_planned;
+use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
+use lamma_protocol::message::{Call, Gate, PlanResult};
 use lamma_protocol::record::Awarded;
-use lamma_robot::internal::actor_of;
+use lamma_robot::Terms;
 
 use super::entry::{Module, ModuleCall, first_lines};
 use super::folder::Folder;
@@ -70,7 +74,7 @@ impl PlanningLog {
         (!spec.unrecorded).then(|| PlanningLog {
             run: run.to_owned(),
             members: spec.source.names().into_iter().map(String::from).collect(),
-            own_allocator: spec.options.own_methods.allocator.clone(),
+            own_allocator: spec.options.coordinator.own_methods.allocator.clone(),
             is_written: spec.method.steps != Steps::Planned,
             // The coordinator asks no model for the order of a temporal plan.
             model_combines: spec.method.model_combines && spec.timing().is_ok_and(|timing| timing.is_empty()),
@@ -99,7 +103,7 @@ impl PlanningLog {
     }
 
     /// Notes what a job has produced.
-    pub fn after(&mut self, done: &WorkDone) {
+    pub fn after(&mut self, done: &Done) {
         if let Some(Understood::Yes(mission)) = done.understood() {
             self.add(&of_mission(mission));
         }
@@ -158,17 +162,18 @@ impl PlanningLog {
         self.members.get(member).map_or("robot", String::as_str)
     }
 
-    fn keep_calls(&mut self, calls: &[(usize, String)]) {
+    fn keep_calls(&mut self, calls: &[(usize, Call)]) {
         let mut folder = None;
-        for (member, text) in calls {
-            if !self.admits(*member, text) {
+        for (member, call) in calls {
+            let Some(terms) = self.admits(*member, call).then(|| Terms::of(call).ok()).flatten() else {
                 self.round.push(None);
                 continue;
-            }
+            };
+            let text = call.problem();
             let folder = folder.get_or_insert_with(|| Folder::open(&self.run));
             let robot = self.name(*member);
             let domain = folder.add_domain(robot).unwrap_or_else(|| "the agent's own".to_owned());
-            let problem = folder.add_problem(robot, &with_a_fact_a_line(text));
+            let problem = folder.add_problem(robot, &(in_comments(&terms) + &with_a_fact_a_line(text)));
             let goal = text.rsplit_once("(:goal ").and_then(|(_, goal)| goal.strip_suffix("))"));
             let given = format!("domain: {domain}\nproblem: {problem}\ngoal: {}", goal.unwrap_or_default());
             self.round.push(Some(OpenCall { member: *member, given }));
@@ -176,9 +181,12 @@ impl PlanningLog {
     }
 
     /// Takes a call from the allowance, if that has room for it.
-    fn admits(&mut self, member: usize, call: &str) -> bool {
-        // A call without an actor has a robot plan for the whole team, not in its own domain.
-        if self.is_written || self.left.calls == 0 || call.len() > self.left.bytes || actor_of(call).is_none()
+    fn admits(&mut self, member: usize, call: &Call) -> bool {
+        // A plan for the whole team is not made in the robot's own domain.
+        if self.is_written
+            || self.left.calls == 0
+            || call.size() > self.left.bytes
+            || matches!(call, Call::Team { .. })
         {
             return false;
         }
@@ -188,7 +196,7 @@ impl PlanningLog {
         }
         *kept += 1;
         self.left.calls -= 1;
-        self.left.bytes -= call.len();
+        self.left.bytes -= call.size();
         true
     }
 
@@ -231,6 +239,17 @@ fn steps(count: usize) -> String {
     if count == 1 { "1 step".to_owned() } else { format!("{count} steps") }
 }
 
+/// The terms that differ from their defaults, as lines of PDDL comments.
+fn in_comments(terms: &Terms) -> String {
+    let (terms, defaults, mut text) = (json!(terms), json!(Terms::default()), String::new());
+    for (name, value) in terms.as_object().into_iter().flatten() {
+        if *value != defaults[name] {
+            text.push_str(&format!("; {name} {value}\n"));
+        }
+    }
+    text
+}
+
 /// Puts each initial fact of a call for bids on a line of its own. The call has them in one line, which is hard to
 /// read.
 fn with_a_fact_a_line(call: &str) -> String {
@@ -240,7 +259,7 @@ fn with_a_fact_a_line(call: &str) -> String {
     }
 }
 
-fn of_mission(mission: &Understanding) -> ModuleCall {
+fn of_mission(mission: &MissionSpec) -> ModuleCall {
     let goals = mission.subgoals.iter().map(|subgoal| format!("{}: {}", subgoal.id, subgoal.goal));
     ModuleCall::new(Module::Validator, "the coordinator", "the goals are accepted")
         .with("given", &first_lines(goals, mission.subgoals.len(), MOST_LINES))

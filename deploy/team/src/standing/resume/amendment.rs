@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::shell_word;
 use serde_json::{Value, json};
 
 use super::{settings, spec_here};

@@ -52,7 +52,7 @@ impl ProcessHost {
 
     fn renew(&mut self) -> Result<(), Failure> {
         tracing::warn!("{REMOVED}");
-        self.chronicle.write_typed(&lamma_protocol::internal::Entry::Fault { text: REMOVED.into() });
+        self.chronicle.write(&lamma_protocol::record::Entry::Fault { text: REMOVED.into() });
         let slot_count = |node: &Node| if let Node::Robot(agent) = node { agent.0 + 1 } else { 0 };
         let slots = self.nodes.values().flatten().map(slot_count).fold(self.spec.team_size(), u16::max);
         let meeting = meeting(&self.spec, self.transport, &self.folder, slots)?;

@@ -57,7 +57,7 @@ impl Followed {
         }
     }
 
-    pub fn wants(&self, agent: AgentId) -> bool {
+    pub(crate) fn wants(&self, agent: AgentId) -> bool {
         self.wanted.contains_key(&agent.0)
     }
 

@@ -75,7 +75,6 @@ impl Interrupts {
     }
 
     /// Has one end the process, as it did before the first run.
-    #[doc(hidden)]
     pub fn fatal() -> Interrupts {
         let lost = ending().filter(|_| IS_DEFAULT_LOST.load(Ordering::Relaxed));
         let handler =

@@ -160,7 +160,7 @@ impl Model {
         }
     }
 
-    pub fn topic(&self, kind: &str) -> String {
+    pub(crate) fn topic(&self, kind: &str) -> String {
         format!("{}/maker/R1/{kind}", if self.is_new() { "vda5050/v3" } else { "uagv/v2" })
     }
 
@@ -168,7 +168,7 @@ impl Model {
         self.version.starts_with('3')
     }
 
-    pub fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.nodes.is_empty() && self.actions.iter().all(has_ended)
     }
 
@@ -176,13 +176,13 @@ impl Model {
         self.instant_types.iter().filter(|it| *it == instant_type).count()
     }
 
-    pub fn put_at(&mut self, node: usize) {
+    pub(crate) fn put_at(&mut self, node: usize) {
         self.at = format!("n{node}");
         self.position = position(&self.at);
     }
 
     /// As `cancelOrder` and manual mode do.
-    pub fn clear_order(&mut self) {
+    pub(crate) fn clear_order(&mut self) {
         self.nodes.clear();
         self.edges.clear();
         self.running = None;
@@ -194,7 +194,7 @@ impl Model {
         }
     }
 
-    pub fn restart(&mut self) {
+    pub(crate) fn restart(&mut self) {
         self.clear_order();
         self.order = Default::default();
         self.last_sequence = 0;
@@ -306,7 +306,7 @@ impl Model {
     }
 
     /// True if it sends its state.
-    pub fn tick(&mut self) -> bool {
+    pub(crate) fn tick(&mut self) -> bool {
         self.ticks += 1;
         if self.is_off {
             return false;

@@ -4,6 +4,7 @@
 
 use std::time::{Duration, Instant};
 
+use lamma_bus::faulty::Partition;
 use lamma_bus::faulty::{FaultyBus, Plan};
 use lamma_bus::{Bus, Received};
 use lamma_protocol::message::Grant;
@@ -18,14 +19,14 @@ const LAST: u64 = 60;
 fn say<B: Bus>(coordinator: &mut B, said: &mut u64, epoch: u64) {
     *said += 1;
     let revision = Revision { incarnation: 0, number: *said };
-    let message = Message::Grant(Grant { epoch: Epoch(epoch), lost: vec![] });
+    let message = Message::from(Grant { epoch: Epoch(epoch), lost: vec![] });
     coordinator.publish(Topic::Grant, &Envelope { revision, message }).unwrap();
 }
 
 /// Takes what has come, and keeps the greatest revision.
 fn hear<B: Bus>(simulator: &mut B, newest: &mut Option<(Revision, Epoch)>) {
     simulator.receive(&mut |received| {
-        if let Received::Message(Topic::Grant, Envelope { revision, message: Message::Grant(grant) }) =
+        if let Received::Message(Topic::Grant, Envelope { revision, message: Message::Control { grant, .. } }) =
             received
             && newest.is_none_or(|(seen, _)| revision > seen)
         {
@@ -35,7 +36,8 @@ fn hear<B: Bus>(simulator: &mut B, newest: &mut Option<(Revision, Epoch)>) {
 }
 
 pub fn levels_converge<F: Fixture>() {
-    let plan: Plan = "loss=0.3,dup=0.2,reorder=0.2,corrupt=0.1,delay=3ms".parse().unwrap();
+    let delay = Duration::from_millis(3);
+    let plan = Plan { loss: 0.3, dup: 0.2, reorder: 0.2, corrupt: 0.1, delay, ..Plan::default() };
     for seed in 0..3 {
         let bus = F::new(1);
         let mut simulator = FaultyBus::new(bus.open(Node::Simulator), plan.clone(), seed);
@@ -58,19 +60,20 @@ pub fn levels_converge<F: Fixture>() {
 
 pub fn a_partition_heals<F: Fixture>() {
     let bus = F::new(1);
-    let cut_off_for = |length: &str| {
-        let plan: Plan = format!("partition=coordinator@0s+{length}").parse().unwrap();
+    let cut_off_for = |ms: u64| {
+        let (node, start, length) = (Some(Node::Coordinator), Duration::ZERO, Duration::from_millis(ms));
+        let plan = Plan { partitions: vec![Partition { node, start, length }], ..Plan::default() };
         FaultyBus::new(bus.open(Node::Coordinator), plan, 0)
     };
     let mut simulator = bus.open(Node::Simulator);
     let (mut said, mut newest) = (0, None);
     // A short partition may be over before anything is said.
-    let mut isolated = cut_off_for("600s");
+    let mut isolated = cut_off_for(600_000);
     say(&mut isolated, &mut said, 1);
     assert_eq!(isolated.faults().cut, 1, "what is said while it is cut off is swallowed");
     drop(isolated);
     let began = Instant::now();
-    let mut coordinator = cut_off_for("200ms");
+    let mut coordinator = cut_off_for(200);
     let end = Instant::now() + PATIENCE;
     while newest.is_none() {
         assert!(Instant::now() < end, "the partition does not end");

@@ -7,8 +7,8 @@
 use std::time::{Duration, Instant};
 
 use lamma_bus::{Bus, PublishError, Received};
-use lamma_protocol::message::{Ack, Act, Command, Directive, Grant, Order, Outcome, Report, Request};
-use lamma_protocol::message::{Verdict, Vocabulary};
+use lamma_protocol::message::Step;
+use lamma_protocol::message::{Ack, Act, Directive, Grant, Order, Outcome, Report, Request, Verdict};
 use lamma_protocol::{
     AgentId, Envelope, Epoch, FrameHeader, Message, Node, Revision, StepIndex, Topic, codec, frame,
 };
@@ -23,6 +23,10 @@ fn envelope(number: u64, message: Message) -> Envelope {
     Envelope { revision: Revision { incarnation: 0, number }, message }
 }
 
+fn fact_table(facts: Vec<String>) -> Message {
+    Message::FactTable { facts, numbering: 0, objects: Default::default() }
+}
+
 /// A message that fits `topic`, told apart by its revision.
 pub(super) fn sample(topic: Topic, number: u64) -> Envelope {
     let epoch = Epoch(number);
@@ -30,32 +34,27 @@ pub(super) fn sample(topic: Topic, number: u64) -> Envelope {
     envelope(
         number,
         match topic {
-            Topic::Command => Message::Command(Command::default()),
+            Topic::Command => Message::Liveness(Default::default()),
             Topic::Outcome => Message::Outcome(Outcome {
                 phase: "Planning".into(),
                 first_event: 0,
                 events: vec![],
                 result: None,
             }),
-            Topic::Grant => Message::Grant(Grant { epoch, lost: vec![] }),
-            Topic::Directive(_) => Message::Directive(Directive { epoch, order: Order::Stand }),
-            Topic::Report(_) => Message::Report(Report {
-                epoch,
-                pid: 1,
-                plans: vec![],
-                done: step,
-                refused: None,
-                broken: None,
-                share: None,
-            }),
-            Topic::Request(_) => Message::Request(Request {
-                epoch,
-                step,
-                act: Act { action: "a".into(), args: vec![] },
-                gates: vec![],
-            }),
-            Topic::Ack(_) => Message::Ack(Ack { epoch, step, verdict: Verdict::Applied { version: number } }),
-            Topic::Vocabulary | Topic::Frame => Message::Vocabulary(Vocabulary { facts: vec![] }),
+            Topic::Grant => Message::from(Grant { epoch, lost: vec![] }),
+            Topic::Directive(agent) => Message::Directive(agent, Directive { epoch, order: Order::Stand }),
+            Topic::Report(agent) => Message::Report(
+                agent,
+                Report { epoch, pid: 1, plans: vec![], done: step, refused: None, broken: None, share: None },
+            ),
+            Topic::Request(agent) => {
+                let act = Act { action: "a".into(), args: vec![] };
+                Message::Request(agent, Request::new(epoch, step, Step::new(act, vec![])))
+            }
+            Topic::Ack(agent) => {
+                Message::Ack(agent, Ack { epoch, step, verdict: Verdict::Applied { version: number } })
+            }
+            Topic::Vocabulary | Topic::Frame => fact_table(vec![]),
         },
     )
 }
@@ -68,6 +67,7 @@ pub(super) fn words(version: u64, facts: u32) -> Vec<u64> {
 
 /// What was received, as plain data.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "nearly all are messages")]
 pub(super) enum Got {
     Message(Topic, Envelope),
     Frame(Vec<u64>),
@@ -365,7 +365,7 @@ pub fn a_large_message_and_a_large_frame_arrive<F: Fixture>() {
     settle(&mut [&mut coordinator, &mut simulator]);
     for (number, facts) in (1..).zip([1u32, 1_000, 10_000, 100_000, 30]) {
         let facts_text = (0..facts).map(|i| format!("(at-location Object_{i} Place_{i})")).collect();
-        let message = Message::Vocabulary(Vocabulary { facts: facts_text });
+        let message = fact_table(facts_text);
         simulator.publish(Topic::Vocabulary, &envelope(number, message.clone())).unwrap();
         simulator.publish_frame(&words(number, facts)).unwrap();
         let mut got = until(&mut coordinator, Topic::Vocabulary, number, &mut [&mut simulator]);

@@ -22,7 +22,7 @@ impl Drawing {
     }
 
     /// The points along a path between its ends; none if it is straight.
-    pub fn curve(&self, path: Element<'_>, [start, end]: [Point; 2]) -> Result<Vec<Point>> {
+    pub(crate) fn curve(&self, path: Element<'_>, [start, end]: [Point; 2]) -> Result<Vec<Point>> {
         let Some(layout) = path.children("pathLayout").next() else { return Ok(Vec::new()) };
         let mut controls = Vec::new();
         for control in layout.children("controlPoint") {

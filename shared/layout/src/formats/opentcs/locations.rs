@@ -32,7 +32,7 @@ impl<'a> Operations<'a> {
         Operations { declared }
     }
 
-    pub fn service(&self, operation: &str) -> Option<Service> {
+    pub(crate) fn service(&self, operation: &str) -> Option<Service> {
         let lower = operation.to_lowercase();
         let begins = |stems: &[&str]| {
             let mut words = lower.split(|c: char| !c.is_alphabetic());

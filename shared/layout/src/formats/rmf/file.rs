@@ -49,7 +49,7 @@ impl<'de> Visitor<'de> for Levels {
 }
 
 impl File {
-    pub fn parse(text: &str) -> Result<File> {
+    pub(crate) fn parse(text: &str) -> Result<File> {
         let most = 2 * text.len() + MAX_ALIASED_EVENTS;
         let mut options = serde_saphyr::options! {
             budget: serde_saphyr::budget! {
@@ -72,29 +72,29 @@ impl File {
     }
 
     /// Each with its name.
-    pub fn levels(&self) -> Vec<(&str, Field<'_>)> {
+    pub(crate) fn levels(&self) -> Vec<(&str, Field<'_>)> {
         let levels = self.levels.0.iter();
         levels.map(|(name, value)| (name.as_str(), Field::new(value, format!("levels.{name}")))).collect()
     }
 
     /// Each with its name.
-    pub fn lifts(&self) -> Vec<(&str, Field<'_>)> {
+    pub(crate) fn lifts(&self) -> Vec<(&str, Field<'_>)> {
         let lifts = self.lifts.as_object().into_iter().flatten();
         lifts.map(|(name, value)| (name.as_str(), Field::new(value, format!("lifts.{name}")))).collect()
     }
 
-    pub fn coordinate_system(&self) -> Field<'_> {
+    pub(crate) fn coordinate_system(&self) -> Field<'_> {
         Field::new(&self.coordinate_system, "coordinate_system".to_owned())
     }
 
     /// The index of the level that is named as the reference, or else of the first.
-    pub fn reference_level(&self) -> Result<usize> {
+    pub(crate) fn reference_level(&self) -> Result<usize> {
         let name = Field::new(&self.reference_level_name, "reference_level_name".to_owned()).text()?;
         Ok(self.levels.0.iter().position(|level| Some(&level.0) == name.as_ref()).unwrap_or(0))
     }
 
     /// A building's vertex is `[x, y, z, name, …]`, and a nav graph's `[x, y, {…}]`.
-    pub fn is_building(&self) -> bool {
+    pub(crate) fn is_building(&self) -> bool {
         self.levels
             .0
             .iter()

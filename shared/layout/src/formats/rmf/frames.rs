@@ -31,7 +31,7 @@ impl Frame {
         [0, 1].map(|axis| self.target[axis] + self.matrix[axis][0] * x + self.matrix[axis][1] * y)
     }
 
-    pub fn position(&self, vertex: &Field<'_>) -> Result<Point> {
+    pub(crate) fn position(&self, vertex: &Field<'_>) -> Result<Point> {
         let position = self.apply(coordinates(vertex)?);
         if position.into_iter().all(is_in_range) { Ok(position) } else { Err(vertex.needs(NUMBER)) }
     }

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_world::internal::MAX_LANES;
+use lamma_world::MAX_LANES;
 
 use super::file::File;
 use super::frames::Frame;
@@ -82,7 +82,7 @@ impl Lifts {
     }
 
     /// Notes whether a node is in a cabin: that of the lift that it is marked with, or one that it lies in.
-    pub fn locate(&mut self, node: usize, marked: Option<String>, site: &mut Site) {
+    pub(crate) fn locate(&mut self, node: usize, marked: Option<String>, site: &mut Site) {
         let (position, level) = (site.nodes[node].position, site.nodes[node].level);
         let lift = marked.map(|name| self.index(&name, site)).or_else(|| {
             let is_around =
@@ -127,7 +127,7 @@ impl Lifts {
     }
 
     /// Joins each cabin's nodes on different levels by rides, for the fleets that enter at the one and leave at the other.
-    pub fn connect_cabins(&self, site: &mut Site) -> Result<()> {
+    pub(crate) fn connect_cabins(&self, site: &mut Site) -> Result<()> {
         let mut entrances = vec![BTreeMap::<usize, BTreeSet<usize>>::new(); site.lifts.len()];
         let mut exits = entrances.clone();
         for lane in &site.lanes {

@@ -1,7 +1,7 @@
 //! The automaton of each PDDL 3 operator. Looking at the same state again changes nothing.
 
 use lamma_pddl::ast::Comparison;
-use lamma_pddl::internal::{Constraint, Phase};
+use lamma_pddl::{Constraint, Phase};
 
 /// Whether a time is later than another by more than rounding.
 pub(super) fn is_after(time: f64, other: f64) -> bool {
@@ -69,7 +69,7 @@ pub(super) fn alarm(constraint: &Constraint, phase: Phase) -> Option<f64> {
 
 #[cfg(test)]
 mod tests {
-    use lamma_pddl::internal::{Formula, parse_constraint};
+    use lamma_pddl::{Formula, parse_constraint};
 
     use super::*;
 

@@ -2,15 +2,13 @@
 
 use std::fmt;
 
-use lamma_pddl::Name;
-use lamma_pddl::internal::Constraint;
+use lamma_pddl::{Constraint, Name};
 
 use super::PROBLEM;
 use crate::rounding::tidy;
 
 /// An instance of a hard constraint that is broken.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Breach {
     /// The id of its monitor.
     pub id: String,

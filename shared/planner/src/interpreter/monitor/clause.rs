@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term, TypedName};
-use lamma_pddl::internal::{Constraint, Formula, ground, normalised, reads};
+use lamma_pddl::{Constraint, Formula, Name, ground, normalised, reads};
 
 use crate::interpreter::Interpreter;
 
@@ -137,7 +136,7 @@ impl Clauses {
     }
 
     /// Every clause, with no variable fixed.
-    pub fn everything(&self) -> BTreeSet<(usize, Partial)> {
+    pub(crate) fn everything(&self) -> BTreeSet<(usize, Partial)> {
         (0..self.all.len()).map(|at| self.whole(at)).collect()
     }
 
@@ -146,7 +145,7 @@ impl Clauses {
     }
 
     /// The instances that may read one of these facts and numbers.
-    pub fn readers(&self, atoms: &[&GroundAtom]) -> BTreeSet<(usize, Partial)> {
+    pub(crate) fn readers(&self, atoms: &[&GroundAtom]) -> BTreeSet<(usize, Partial)> {
         let mut found = BTreeSet::from_iter(self.derived.iter().map(|&at| self.whole(at)));
         for atom in atoms {
             found.extend(self.by_atom.get(atom).into_iter().flatten().map(|&at| self.whole(at)));

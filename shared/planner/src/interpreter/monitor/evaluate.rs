@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term, TypedName};
-use lamma_pddl::internal::{reads, terms};
+use lamma_pddl::{Name, reads, terms};
 
 use super::Snapshot;
 use super::clause::Partial;

@@ -9,9 +9,8 @@ mod clause;
 mod evaluate;
 mod single;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{GroundAtom, Term};
-use lamma_pddl::internal::{Formula, Phase, Preference, Tracked, terms};
+use lamma_pddl::{Formula, Name, Phase, Preference, Tracked, terms};
 
 pub use breach::Breach;
 pub use single::{Instance, Monitor};
@@ -97,7 +96,7 @@ impl Monitors {
     }
 
     /// The next state, which differs from the last in these facts and numbers at most.
-    pub fn advance_over(&mut self, now: Snapshot<'_>, changed: &[&GroundAtom]) -> Vec<Breach> {
+    pub(crate) fn advance_over(&mut self, now: Snapshot<'_>, changed: &[&GroundAtom]) -> Vec<Breach> {
         let mut breaches = self.pass_time(now.time);
         for monitor in &mut self.0 {
             breaches.extend(monitor.commit(monitor.after_change(now, changed), false));
@@ -151,7 +150,7 @@ impl Monitors {
     }
 
     /// The name of each preference that is violated if the last state is the final one.
-    pub fn violated_preferences(&self, now: Snapshot<'_>) -> Vec<Name> {
+    pub(crate) fn violated_preferences(&self, now: Snapshot<'_>) -> Vec<Name> {
         self.0.iter().flat_map(|monitor| monitor.violated_preferences(now)).collect()
     }
 

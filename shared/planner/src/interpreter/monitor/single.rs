@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, TypedName};
-use lamma_pddl::internal::{Constraint, Formula, Phase, Preference, Tracked};
+use lamma_pddl::{Constraint, Formula, Name, Phase, Preference, Tracked};
 
 use super::automaton::{alarm, is_after, next};
 use super::clause::{Clause, Clauses, Partial};
@@ -363,7 +362,7 @@ impl Monitor {
     }
 
     /// What is left of the hard constraints.
-    pub fn tracked(&self, now: Snapshot<'_>) -> Vec<Tracked> {
+    pub(crate) fn tracked(&self, now: Snapshot<'_>) -> Vec<Tracked> {
         let mut evaluator = Evaluator::new(now, false);
         let hard = (0..self.clauses.all.len()).filter(|&at| self.clauses.all[at].preference.is_none());
         hard.flat_map(|at| self.tracked_of(at, &[], &mut evaluator)).collect()

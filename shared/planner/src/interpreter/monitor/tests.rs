@@ -1,6 +1,5 @@
 use lamma_pddl::ast::TypedName;
-use lamma_pddl::internal::parse_constraint;
-use lamma_pddl::{Source, parse_domain, parse_ground_atom};
+use lamma_pddl::{Source, parse_constraint, parse_domain, parse_ground_atom};
 
 use super::*;
 

@@ -22,7 +22,7 @@ pub(super) enum Splitting {
 }
 
 impl Splitting {
-    pub fn splits(self, action: &DurativeAction, domain: &Domain) -> bool {
+    pub(crate) fn splits(self, action: &DurativeAction, domain: &Domain) -> bool {
         self == Splitting::All || (self == Splitting::Envelopes && is_envelope(action, domain))
     }
 }

@@ -49,7 +49,7 @@ impl<'a> Editor<'a> {
     }
 
     /// Edits the steps around the one at `focus`.
-    pub fn edit(
+    pub(crate) fn edit(
         &self,
         edit: Edit,
         mut steps: Vec<OperatorId>,
@@ -88,7 +88,7 @@ impl<'a> Editor<'a> {
         Some(draft)
     }
 
-    pub fn goals_of(&self, step: OperatorId) -> impl Iterator<Item = FactId> {
+    pub(crate) fn goals_of(&self, step: OperatorId) -> impl Iterator<Item = FactId> {
         self.task.effects(step).iter().copied().filter(|fact| self.is_goal[fact.index()])
     }
 

@@ -17,7 +17,6 @@ const SHORTENING_STEPS: usize = 20_000;
 
 /// A valid timed plan.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct TimedPlan {
     /// The steps, in the order of their starts.
     pub steps: Vec<TimedStep>,
@@ -48,7 +47,7 @@ impl<'a> Incumbent<'a> {
     }
 
     /// Offers a scheduled plan; says whether it is valid.
-    pub fn offer(&mut self, prefix: &Prefix<'_>, origins: &BTreeMap<Name, Origin>) -> bool {
+    pub(crate) fn offer(&mut self, prefix: &Prefix<'_>, origins: &BTreeMap<Name, Origin>) -> bool {
         let mut steps: BTreeMap<usize, TimedStep> = BTreeMap::new();
         for entry in &prefix.timetable.entries {
             let act = prefix.task.act(entry.operator);
@@ -75,7 +74,7 @@ impl<'a> Incumbent<'a> {
     }
 
     /// Offers a sequential plan; says whether it is valid.
-    pub fn offer_sequence(&mut self, sequence: &Sequence) -> bool {
+    pub(crate) fn offer_sequence(&mut self, sequence: &Sequence) -> bool {
         let Input { timed, state, now, constraints, .. } = self.input;
         timed
             .schedule(state, *now, sequence, &constraints.orderings(&[]))

@@ -48,7 +48,7 @@ impl<'a> Input<'a> {
     }
 
     /// The timed literals that are still to come, sorted by time.
-    pub fn literals(&self) -> &[TimedLiteral] {
+    pub(crate) fn literals(&self) -> &[TimedLiteral] {
         &self.timed.literals()[self.timed.first_pending(self.now)..]
     }
 }

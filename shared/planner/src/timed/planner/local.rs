@@ -51,7 +51,7 @@ pub(super) struct Candidate {
 }
 
 impl Candidate {
-    pub fn beats(&self, other: &Candidate) -> bool {
+    pub(crate) fn beats(&self, other: &Candidate) -> bool {
         (self.lateness, self.objective, self.score) < (other.lateness, other.objective, other.score)
     }
 }
@@ -106,7 +106,7 @@ impl<'a> LocalSearch<'a> {
     }
 
     /// Rates the current prefix.
-    pub fn candidate(&mut self) -> Candidate {
+    pub(crate) fn candidate(&mut self) -> Candidate {
         let (steps, work) = (self.extender.prefix.operators(), self.busy_time() / self.parallelism);
         let Prefix { timetable, task, .. } = &mut self.extender.prefix;
         let achievers = timetable.entries.iter().rev().flat_map(|entry| {
@@ -139,7 +139,7 @@ impl<'a> LocalSearch<'a> {
     }
 
     /// Plans for one goal after the other, each by whoever achieves it first.
-    pub fn construct(
+    pub(crate) fn construct(
         &mut self,
         shuffle: bool,
         budget: u64,
@@ -159,7 +159,7 @@ impl<'a> LocalSearch<'a> {
 
     /// Improves a candidate. `accept` is asked about better punctual plans; the result is the best that it took, or
     /// else the least late.
-    pub fn anneal(
+    pub(crate) fn anneal(
         &mut self,
         start: Candidate,
         run: Run,
@@ -254,7 +254,7 @@ impl<'a> LocalSearch<'a> {
     }
 
     /// The candidate without its useless steps.
-    pub fn trim(&mut self, candidate: Candidate) -> Candidate {
+    pub(crate) fn trim(&mut self, candidate: Candidate) -> Candidate {
         let prefix = &mut self.extender.prefix;
         let work = (candidate.steps.len() as u64).pow(2) * prefix.step_work() / 4;
         if work > MAX_ELIMINATION_WORK {

@@ -123,13 +123,11 @@ impl<'a> TemporalPlanner<'a> {
     }
 
     /// Takes only plans that pass this test too, such as that of the task's constraints.
-    #[doc(hidden)]
     pub fn accepting(self, accepts: &'a dyn Fn(&[TimedStep]) -> bool) -> Self {
         TemporalPlanner { accepts, ..self }
     }
 
     /// Starts from a plan, if there is one, and improves on it with counted work.
-    #[doc(hidden)]
     pub fn improving(mut self, improving: Option<Improving<'a>>) -> Self {
         self.options.improving = improving;
         self

@@ -55,7 +55,7 @@ pub(super) struct Activity {
 
 impl Activity {
     #[inline]
-    pub fn length(&self, numbers: &[u64]) -> Ticks {
+    pub(crate) fn length(&self, numbers: &[u64]) -> Ticks {
         let Some(length) = &self.variable_length else { return self.length };
         if self.rounds_up { ticks_above(length.value(numbers)) } else { ticks(length.value(numbers)) }.max(1)
     }

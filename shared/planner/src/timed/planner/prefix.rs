@@ -19,7 +19,7 @@ impl<'a> Prefix<'a> {
         self.timetable.entries.len()
     }
 
-    pub fn operators(&self) -> Vec<OperatorId> {
+    pub(crate) fn operators(&self) -> Vec<OperatorId> {
         self.timetable.entries.iter().map(|entry| entry.operator).collect()
     }
 
@@ -27,21 +27,21 @@ impl<'a> Prefix<'a> {
         &self.states[self.states.len() - self.task.init.len()..]
     }
 
-    pub fn holds(&self, fact: FactId) -> bool {
+    pub(crate) fn holds(&self, fact: FactId) -> bool {
         self.task.holds(self.state(), fact)
     }
 
-    pub fn satisfies(&self, facts: &[FactId]) -> bool {
+    pub(crate) fn satisfies(&self, facts: &[FactId]) -> bool {
         facts.iter().all(|&fact| self.holds(fact))
     }
 
     /// The work of computing one successor state.
-    pub fn step_work(&self) -> u64 {
+    pub(crate) fn step_work(&self) -> u64 {
         (4 + self.task.axioms.len() + 2 * self.task.numeric.comparisons.len()) as u64
     }
 
     /// Appends an operator if it is applicable and can be scheduled.
-    pub fn push(&mut self, operator: OperatorId) -> bool {
+    pub(crate) fn push(&mut self, operator: OperatorId) -> bool {
         if !self.task.applicable(self.state(), operator) || !self.timetable.push(operator) {
             return false;
         }
@@ -53,13 +53,13 @@ impl<'a> Prefix<'a> {
         true
     }
 
-    pub fn truncate(&mut self, length: usize) {
+    pub(crate) fn truncate(&mut self, length: usize) {
         self.timetable.truncate(length);
         self.states.truncate((length + 1) * self.task.init.len());
     }
 
     /// Replaces everything after the first `kept` operators by `rest`, reusing what is in place already.
-    pub fn replace(&mut self, kept: usize, rest: &[OperatorId]) -> bool {
+    pub(crate) fn replace(&mut self, kept: usize, rest: &[OperatorId]) -> bool {
         let same =
             self.timetable.entries[kept..].iter().zip(rest).take_while(|(a, b)| a.operator == **b).count();
         self.truncate(kept + same);
@@ -67,7 +67,7 @@ impl<'a> Prefix<'a> {
     }
 
     /// Whether a window is missed, or a timed literal that is still to come can no longer happen on time.
-    pub fn is_late(&self) -> bool {
+    pub(crate) fn is_late(&self) -> bool {
         let timetable = &self.timetable;
         let mut due =
             timetable.model.literals.iter().filter(|&&literal| self.task.applicable(self.state(), literal));

@@ -47,16 +47,16 @@ impl<'a> Routes<'a> {
         Routes { costs, edges, is_move, is_destination, known: HashMap::new() }
     }
 
-    pub fn is_move(&self, operator: OperatorId) -> bool {
+    pub(crate) fn is_move(&self, operator: OperatorId) -> bool {
         self.is_move[operator.index()]
     }
 
-    pub fn leads_to(&self, fact: FactId) -> bool {
+    pub(crate) fn leads_to(&self, fact: FactId) -> bool {
         self.is_destination[fact.index()]
     }
 
     /// Appends an operator and the moves that it needs, or nothing.
-    pub fn push(&mut self, prefix: &mut Prefix<'_>, operator: OperatorId) -> bool {
+    pub(crate) fn push(&mut self, prefix: &mut Prefix<'_>, operator: OperatorId) -> bool {
         let (mark, needs) = (prefix.len(), prefix.task.preconditions(operator));
         prefix.timetable.work += 3;
         let done = needs.iter().all(|&fact| self.is_destination[fact.index()] || prefix.holds(fact))

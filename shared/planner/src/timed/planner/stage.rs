@@ -112,7 +112,7 @@ impl Stage {
 
     /// Searches with three times the effort of the round before, and improves a plan that it finds. Returns whether
     /// another round could find a plan.
-    pub fn round(
+    pub(crate) fn round(
         &mut self,
         input: &Input<'_>,
         options: Options<'_>,

@@ -52,7 +52,7 @@ impl<'a> Timetable<'a> {
         Timetable { model, entries, running, numbers, work: 0, releases, release_log, number_log, delay_log }
     }
 
-    pub fn activity(&self, operator: OperatorId) -> &'a Activity {
+    pub(crate) fn activity(&self, operator: OperatorId) -> &'a Activity {
         &self.model.activities[operator.index()]
     }
 
@@ -61,20 +61,20 @@ impl<'a> Timetable<'a> {
     }
 
     /// By how much windows and timed literals are missed in total.
-    pub fn lateness(&self) -> Ticks {
+    pub(crate) fn lateness(&self) -> Ticks {
         self.entries.last().map_or(0, |last| last.lateness)
             + fit(&self.model.goal_windows, self.makespan(), 0).1
     }
 
     /// The objective for the present numbers and this makespan.
-    pub fn objective(&mut self, makespan: Ticks) -> f64 {
+    pub(crate) fn objective(&mut self, makespan: Ticks) -> f64 {
         self.numbers[TIME] = seconds(makespan).to_bits();
         self.model.objective.value(&self.numbers)
     }
 
     /// When the activity would happen if it were appended, and how late that is.
     #[inline]
-    pub fn earliest(&self, activity: &Activity, length: Ticks, not_before: Ticks) -> (Ticks, Ticks) {
+    pub(crate) fn earliest(&self, activity: &Activity, length: Ticks, not_before: Ticks) -> (Ticks, Ticks) {
         let offset = if activity.part == Part::End { 0 } else { length.max(activity.longest) };
         let mut time = not_before.max(self.model.now);
         for access in &activity.accesses {
@@ -89,7 +89,7 @@ impl<'a> Timetable<'a> {
     }
 
     /// Appends an operator, unless it breaks an invariant or a running action would end too early.
-    pub fn push(&mut self, operator: OperatorId) -> bool {
+    pub(crate) fn push(&mut self, operator: OperatorId) -> bool {
         let (activity, index) = (self.activity(operator), self.entries.len());
         let of = |start: &usize| self.activity(self.entries[*start].operator);
         let own = self
@@ -136,7 +136,7 @@ impl<'a> Timetable<'a> {
     }
 
     /// Keeps the first `length` operators.
-    pub fn truncate(&mut self, length: usize) {
+    pub(crate) fn truncate(&mut self, length: usize) {
         let Some(&first) = self.entries.get(length) else { return };
         let mut from = length;
         for (start, before) in self.delay_log.drain(first.delays..).rev() {

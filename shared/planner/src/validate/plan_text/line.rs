@@ -23,7 +23,7 @@ pub(super) struct Mistake {
 }
 
 impl Mistake {
-    pub fn diagnostic(&self) -> Diagnostic {
+    pub(crate) fn diagnostic(&self) -> Diagnostic {
         let help = "write a step as `(action argument ...)` or `0.000: (action argument ...) [1.000]`, and begin \
                     a comment with `;`";
         Diagnostic::error(codes::PLAN_SYNTAX, self.span, self.message).help(help)
@@ -80,7 +80,7 @@ impl Line<'_> {
     }
 
     /// FF's `[step] 3: ACTION ARGUMENT …`, with its number.
-    pub fn numbered_step(&self) -> Option<(usize, Step)> {
+    pub(crate) fn numbered_step(&self) -> Option<(usize, Step)> {
         let (label, names) = self.code.split_once(':')?;
         let number = label.trim_start_matches("step").trim().parse().ok()?;
         let names = names.trim();
@@ -89,7 +89,7 @@ impl Line<'_> {
     }
 
     /// Fast Downward's `action argument … (cost)`.
-    pub fn priced_step(&self) -> Option<Step> {
+    pub(crate) fn priced_step(&self) -> Option<Step> {
         let (names, cost) = self.code.strip_suffix(')')?.rsplit_once(" (")?;
         cost.parse::<u64>().ok().and_then(|_| self.bare_step(names))
     }
@@ -115,7 +115,7 @@ impl Line<'_> {
     }
 
     /// A mistake in the line as a whole.
-    pub fn mistake(&self, message: &'static str) -> Mistake {
+    pub(crate) fn mistake(&self, message: &'static str) -> Mistake {
         Mistake { span: self.span(self.code), message }
     }
 

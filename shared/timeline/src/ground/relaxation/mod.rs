@@ -25,7 +25,7 @@ pub(crate) enum Direction {
 }
 
 impl Direction {
-    pub fn applied_to(self, value: f64) -> f64 {
+    pub(crate) fn applied_to(self, value: f64) -> f64 {
         match self {
             Direction::Up => value + NUDGE,
             Direction::Down => value - NUDGE,
@@ -104,11 +104,11 @@ pub(crate) struct Relaxation {
 }
 
 impl Relaxation {
-    pub fn readers(&self, fluent: Fluent) -> &[NodeId] {
+    pub(crate) fn readers(&self, fluent: Fluent) -> &[NodeId] {
         self.readers.get(&fluent).map_or(&[], Vec::as_slice)
     }
 
-    pub fn writers(&self, fluent: Fluent) -> &[(Direction, Vec<RuleId>)] {
+    pub(crate) fn writers(&self, fluent: Fluent) -> &[(Direction, Vec<RuleId>)] {
         self.writers.get(&fluent).map_or(&[], Vec::as_slice)
     }
 
@@ -116,24 +116,24 @@ impl Relaxation {
         if let Source::Action(action) = &self.rules[rule].source { Some(action) } else { None }
     }
 
-    pub fn schema(&self, rule: RuleId) -> Option<SchemaId> {
+    pub(crate) fn schema(&self, rule: RuleId) -> Option<SchemaId> {
         self.action(rule).map(|action| action.schema)
     }
 
-    pub fn changes(&self, rule: RuleId) -> &[(Fluent, Direction)] {
+    pub(crate) fn changes(&self, rule: RuleId) -> &[(Fluent, Direction)] {
         self.action(rule).map_or(&[], |action| &action.changes)
     }
 
-    pub fn is_envelope(&self, rule: RuleId) -> bool {
+    pub(crate) fn is_envelope(&self, rule: RuleId) -> bool {
         self.action(rule).is_some_and(|action| action.is_envelope)
     }
 
-    pub fn final_needs(&self, rule: RuleId) -> &[NodeId] {
+    pub(crate) fn final_needs(&self, rule: RuleId) -> &[NodeId] {
         self.action(rule).map_or(&[], |action| &action.final_needs)
     }
 
     /// The fluent that a node changes, or that is all it reads.
-    pub fn fluent(&self, node: NodeId) -> Option<Fluent> {
+    pub(crate) fn fluent(&self, node: NodeId) -> Option<Fluent> {
         match self.nodes[node] {
             Node::Simple(Condition::Within(fluent, _)) | Node::Change(fluent, _) => Some(fluent),
             _ => None,

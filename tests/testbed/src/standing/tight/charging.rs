@@ -59,7 +59,7 @@ pub(super) struct Charging {
 }
 
 impl Charging {
-    pub fn draw(rng: &mut Rng) -> Charging {
+    pub(crate) fn draw(rng: &mut Rng) -> Charging {
         let dockings = [Docking::None, Docking::None, Docking::Plug, Docking::Station];
         let refills =
             [Refill::Full, Refill::Increments, Refill::Unlimited, Refill::Continuous, Refill::BelowThreshold];
@@ -76,12 +76,12 @@ impl Charging {
     }
 
     /// What a move takes with a cart, as a multiple of its lane's energy.
-    pub fn towing(&self) -> f64 {
+    pub(crate) fn towing(&self) -> f64 {
         if self.has_heavy_carts { TOWING } else { 1.0 }
     }
 
     /// The capacity with which a tug is sure to get the charge that it needs.
-    pub fn capacity(&self, needed: f64) -> f64 {
+    pub(crate) fn capacity(&self, needed: f64) -> f64 {
         let unusable = match self.refill {
             Refill::Increments | Refill::BelowThreshold => self.increment(needed),
             Refill::Full | Refill::Unlimited | Refill::Continuous => 0.0,
@@ -89,12 +89,12 @@ impl Charging {
         ((needed + unusable) / self.ceiling.unwrap_or(1.0)).ceil()
     }
 
-    pub fn increment(&self, needed: f64) -> f64 {
+    pub(crate) fn increment(&self, needed: f64) -> f64 {
         (needed / INCREMENTS).ceil()
     }
 
     /// What the domain says that a `recharge` leaves a tug with.
-    pub fn after_refill(&self, charge: f64, needed: f64) -> f64 {
+    pub(crate) fn after_refill(&self, charge: f64, needed: f64) -> f64 {
         match self.refill {
             Refill::Increments | Refill::Unlimited => charge + self.increment(needed),
             Refill::Full | Refill::Continuous | Refill::BelowThreshold => self.capacity(needed),
@@ -102,7 +102,7 @@ impl Charging {
     }
 
     /// The domain of the tugs with this way of charging.
-    pub fn rewrite(&self, domain: &str, needed: f64) -> String {
+    pub(crate) fn rewrite(&self, domain: &str, needed: f64) -> String {
         let mut domain = domain.to_owned();
         for (old, new) in self.refill_edits(needed).into_iter().chain(self.docking_edits()) {
             assert!(domain.contains(old), "the domain lacks {old}");
@@ -171,7 +171,7 @@ impl Charging {
     }
 
     /// The objects and facts of the docks, given each charger's place and the tug that is docked there.
-    pub fn docks(&self, chargers: &[(String, Option<usize>)], tugs: usize) -> (String, String) {
+    pub(crate) fn docks(&self, chargers: &[(String, Option<usize>)], tugs: usize) -> (String, String) {
         let (mut objects, mut facts) = (String::new(), String::new());
         for (n, (place, tug)) in chargers.iter().enumerate() {
             facts += &match (self.docking, tug) {

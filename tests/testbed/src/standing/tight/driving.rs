@@ -33,7 +33,7 @@ pub(super) struct Driving {
 
 impl Driving {
     /// Takes note of a step. A recharge is progress only at night: by day, a tug may circle from recharge to recharge.
-    pub fn follow(&mut self, step: &Applied, is_night: bool) -> Result<(), Violation> {
+    pub(crate) fn follow(&mut self, step: &Applied, is_night: bool) -> Result<(), Violation> {
         self.steps += 1;
         let tug = &step.robot;
         match (step.action.as_str(), &step.args[..]) {
@@ -78,7 +78,7 @@ impl Driving {
     }
 
     /// The team has served its missions.
-    pub fn end_trips(&mut self) {
+    pub(crate) fn end_trips(&mut self) {
         for tug in Vec::from_iter(self.on_trip.keys().cloned()) {
             self.end_trip(&tug);
         }

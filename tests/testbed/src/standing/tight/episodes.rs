@@ -1,9 +1,9 @@
 //! What a shift on a tight site has beside its orders: standby drain, a night without missions, a tug that runs flat in
 //! the way, and an operator who has a full tug recharge.
 
-use lamma_coordinator::standing::Request;
-use lamma_protocol::internal::{Entry, RestrictionCause};
+use lamma_protocol::record::{Entry, RestrictionCause};
 use lamma_robot::executor::wire::FromExecutor;
+use lamma_standing::Request;
 
 use super::floor_plan::name;
 use super::site::Fault;

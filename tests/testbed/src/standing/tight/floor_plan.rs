@@ -29,7 +29,7 @@ pub(super) fn number(name: &str) -> usize {
 }
 
 impl FloorPlan {
-    pub fn draw(rng: &mut Rng) -> FloorPlan {
+    pub(crate) fn draw(rng: &mut Rng) -> FloorPlan {
         let ring = rng.range(8, 13) as usize;
         let mut ends = Vec::from_iter((0..ring).map(|cell| (cell, (cell + 1) % ring)));
         if rng.chance(0.3) {
@@ -52,21 +52,21 @@ impl FloorPlan {
         FloorPlan { energies: least_energies(places, &lanes), ring, lanes, chargers, washer: stops[0], stops }
     }
 
-    pub fn places(&self) -> usize {
+    pub(crate) fn places(&self) -> usize {
         self.energies.len()
     }
 
     /// The least energy for a way through these places.
-    pub fn way(&self, places: &[usize]) -> f64 {
+    pub(crate) fn way(&self, places: &[usize]) -> f64 {
         places.windows(2).map(|leg| self.energies[leg[0]][leg[1]]).sum()
     }
 
-    pub fn to_nearest(&self, from: usize, chargers: impl IntoIterator<Item = usize>) -> f64 {
+    pub(crate) fn to_nearest(&self, from: usize, chargers: impl IntoIterator<Item = usize>) -> f64 {
         chargers.into_iter().map(|charger| self.energies[from][charger]).fold(f64::INFINITY, f64::min)
     }
 
     /// The least energy to reach a charger and, if that turns out to be dead, a second one.
-    pub fn with_fallback(&self, from: usize) -> f64 {
+    pub(crate) fn with_fallback(&self, from: usize) -> f64 {
         let others = |first: usize| self.chargers.iter().copied().filter(move |other| *other != first);
         let through = |&first: &usize| self.energies[from][first] + self.to_nearest(first, others(first));
         self.chargers.iter().map(through).fold(f64::INFINITY, f64::min)

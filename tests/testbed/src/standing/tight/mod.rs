@@ -13,11 +13,11 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::Duration;
 
-use lamma_coordinator::standing::{Request, RuleText, State};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
-use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Entry;
+use lamma_standing::{Request, RuleText, State};
 
 use super::invariants::{Invariant, Totals, Violation};
 use crate::rng::Rng;

@@ -58,7 +58,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    pub fn draw(rng: &mut Rng, mut charging: Charging) -> Site {
+    pub(crate) fn draw(rng: &mut Rng, mut charging: Charging) -> Site {
         let plan = FloorPlan::draw(rng);
         let has_executors = rng.chance(0.75);
         let fault = match rng.range(0, 10) {
@@ -103,7 +103,7 @@ impl Site {
     }
 
     /// Decides whether the orders are in English, and whether the chargers are occupied.
-    pub fn draw_extras(&mut self, rng: &mut Rng) {
+    pub(crate) fn draw_extras(&mut self, rng: &mut Rng) {
         self.is_spoken = rng.chance(0.5);
         if rng.chance(0.4) {
             self.occupy_chargers();
@@ -120,17 +120,17 @@ impl Site {
     }
 
     /// The most that a tug's pack really holds.
-    pub fn top(&self) -> f64 {
+    pub(crate) fn top(&self) -> f64 {
         (self.capacity * self.charging.ceiling.unwrap_or(1.0)).floor()
     }
 
     /// The most that a team has to allow a move to take, as a multiple of its lane's energy.
-    pub fn allowed_drain(&self) -> f64 {
+    pub(crate) fn allowed_drain(&self) -> f64 {
         self.charging.towing() * if self.execution == Execution::Simulated { 1.0 } else { ALLOWED_DRAIN }
     }
 
     /// What a tug at a place needs above its floor to survive a dead charger.
-    pub fn allowances(&self, place: usize) -> f64 {
+    pub(crate) fn allowances(&self, place: usize) -> f64 {
         self.allowed_drain() * (self.plan.with_fallback(place) + JAM_ENERGY)
     }
 
@@ -219,7 +219,7 @@ impl Order {
         Order { origin: stops[0], target: stops[1], is_washed: rng.chance(0.35), after_ms }
     }
 
-    pub fn sentence(&self, cart: usize) -> String {
+    pub(crate) fn sentence(&self, cart: usize) -> String {
         let target = name(self.target);
         if self.is_washed {
             format!("Wash cart{cart} and bring it to {target}")

@@ -5,7 +5,7 @@ use lamma_domains::goal::{GoalEntry, PropertyValue};
 use crate::household::built_in::clauses::{Clause, clauses};
 use crate::household::built_in::drinks::{BOILING, BREWING, NEGATIONS};
 use crate::household::built_in::instruments::{
-    self, COOKWARE, HEATERS, Instrument, STOVE, choices, heater_of, switch_of, works_on,
+    self, COOKWARE, HEATERS, STOVE, choices, heater_of, switch_of, works_on,
 };
 use crate::household::built_in::nouns::{nouns, says};
 use crate::household::built_in::reading::{Reading, Wish};
@@ -14,7 +14,7 @@ use crate::household::built_in::states::states_of;
 use crate::household::built_in::text::{has_word, listed};
 use crate::household::goals::{ObjectGoal, goals};
 use crate::reading::assumption::Assumption;
-use crate::{Ban, Decomposition, Subtask};
+use crate::{Ban, Decomposition, Instrument, Subtask};
 
 /// A way to heat something.
 struct Method {
@@ -57,7 +57,7 @@ fn wish_of(goal: &ObjectGoal) -> Wish {
 /// Gives each goal for heat the appliance that `text` implies, and has vessels filled before they are heated.
 /// `instruments` has those that the reader has enforced, and gets the implied ones.
 pub fn imply(reading: &mut Decomposition, instruments: &mut Vec<Instrument>, text: &str, room: &Room<'_>) {
-    let is_hint = reading.assumptions.iter().any(|note| Assumption::of(note) == Some(Assumption::Hint));
+    let is_hint = reading.assumptions.iter().any(|note| note.kind == Some(Assumption::Hint));
     let mut clauses = clauses(text);
     clauses.retain(|clause| is_hint || !has_word(&text[clause.span.clone()], NEGATIONS));
     let goals = goals(reading);

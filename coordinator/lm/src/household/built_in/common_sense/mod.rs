@@ -6,30 +6,26 @@
 mod appliances;
 mod harm;
 
+use crate::household::HouseholdRequest;
 use crate::household::built_in::descriptions;
-use crate::household::built_in::instruments::Instrument;
 use crate::household::built_in::parsed::Constraints;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::sentence::Sentence;
 use crate::household::built_in::text::listed;
 use crate::household::goals::goals;
-use crate::household::{HouseholdRequest, Supplement};
 use crate::text::language::foreign;
 use crate::world::dialogue::answers::split;
-use crate::{Decomposition, Request};
+use crate::{Decomposition, Instrument, Request};
 
 /// A reading with the objects that its words describe and the appliances, cookware and water that they imply, and all of
 /// its instruments.
-pub fn with_common_sense(
-    request: &Request,
-    supplement: &Supplement,
-    reading: &Decomposition,
-) -> (Decomposition, Vec<Instrument>) {
-    let (mut reading, mut instruments) = (reading.clone(), supplement.instruments.clone());
+pub fn with_common_sense(request: &Request, reading: &Decomposition) -> (Decomposition, Vec<Instrument>) {
+    let (mut reading, mut instruments) = (reading.clone(), reading.restrictions.instruments.clone());
     let room = Room::of(request);
     descriptions::select(&mut reading, &request.instruction, &room);
     if goals(&reading).iter().any(appliances::is_heated) {
-        appliances::imply(&mut reading, &mut instruments, &wording(request, supplement), &room);
+        let said = wording(request, &reading);
+        appliances::imply(&mut reading, &mut instruments, &said, &room);
     }
     (reading, instruments)
 }
@@ -38,16 +34,18 @@ pub fn with_common_sense(
 /// `are_places_known`, the request has the places that are only assumed.
 pub fn doubts(
     &HouseholdRequest { request, constraints, .. }: &HouseholdRequest<'_>,
-    supplement: &Supplement,
     reading: &Decomposition,
     are_places_known: bool,
 ) -> Vec<String> {
     // Only English words can be checked, and the user's own definition needs none.
-    if supplement.is_defined || supplement.is_scored || foreign(&request.instruction).is_some() {
+    if reading.provenance.is_defined
+        || reading.provenance.is_scored
+        || foreign(&request.instruction).is_some()
+    {
         return Vec::new();
     }
     let room = Room::of(request);
-    let mut found = Vec::from_iter(harm::unsupported(&goals(reading), &wording(request, supplement), &room));
+    let mut found = Vec::from_iter(harm::unsupported(&goals(reading), &wording(request, reading), &room));
     if is_about_unknown_object(&request.instruction) {
         found.push("the instruction does not say which object it is about".to_owned());
     }
@@ -66,6 +64,10 @@ fn is_about_unknown_object(text: &str) -> bool {
 }
 
 /// The words that ask for something. A prohibition has the same words as the request for what it forbids.
-fn wording(request: &Request, supplement: &Supplement) -> String {
-    supplement.wording.clone().unwrap_or_else(|| Constraints::of(request).without_restrictions(request))
+fn wording(request: &Request, reading: &Decomposition) -> String {
+    reading
+        .provenance
+        .wording
+        .clone()
+        .unwrap_or_else(|| Constraints::of(request).without_restrictions(request))
 }

@@ -7,9 +7,10 @@ mod rewrite;
 
 use std::ops::Range;
 
-pub use check::{contradictions, select};
-pub use classes::{CLASSES, FOOD};
-pub use rewrite::resolved;
+pub(crate) use check::contradictions;
+pub use check::select;
+pub(crate) use classes::{CLASSES, FOOD};
+pub(crate) use rewrite::resolved;
 
 use crate::ObjectView;
 use crate::household::built_in::instruments::{COOKWARE, HEATERS};
@@ -73,7 +74,7 @@ pub struct Description<'r> {
 }
 
 impl<'r> Description<'r> {
-    pub fn span(&self) -> Range<usize> {
+    pub(crate) fn span(&self) -> Range<usize> {
         self.what.span.start..self.place.end
     }
 

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use super::{Description, Head, RESERVATIONS, descriptions};
+use crate::Note;
 use crate::ObjectView;
 use crate::household::built_in::nouns::Noun;
 use crate::household::built_in::reading::Count;
@@ -27,7 +28,7 @@ const SURFACES: [&str; 9] = [
 
 /// The text with names for its descriptions, and the notes on that. `is_known` says whether the grammar resolves the
 /// description with these words, which it does with more regard to their context.
-pub fn resolved(text: &str, room: &Room<'_>, is_known: &dyn Fn(&str) -> bool) -> (String, Vec<String>) {
+pub fn resolved(text: &str, room: &Room<'_>, is_known: &dyn Fn(&str) -> bool) -> (String, Vec<Note>) {
     let sentence = Sentence::new(text);
     let (mut edits, mut notes) = (Vec::from_iter(swap(&sentence, room)), Vec::new());
     for description in descriptions(text, room) {
@@ -42,17 +43,17 @@ pub fn resolved(text: &str, room: &Room<'_>, is_known: &dyn Fn(&str) -> bool) ->
         let list = Vec::from_iter(objects.iter().map(|object| name(object, room))).join(" and ");
         if let Some((own, surface)) = set_aside(&sentence, &description, objects, &list, room) {
             edits.extend(own);
-            notes.push(Assumption::OpenChoice.encode(format!("{surface} taken")));
+            notes.push(Assumption::OpenChoice.note(format!("{surface} taken")));
         } else if description.what.is_narrowed {
             edits.push(named(&sentence, &description, &list));
             edits.extend(pronouns.into_iter().map(|span| (span, "them".to_owned())));
         }
         if description.what.is_narrowed {
-            notes.push(format!("\"{said}\" is {list}"));
+            notes.push(Note::remark(format!("\"{said}\" is {list}")));
         }
         if objects.len() < description.objects().len() {
             let names = Vec::from_iter(objects.iter().map(|object| object.name.as_str()));
-            notes.push(Assumption::OpenChoice.encode(format!("{} taken", names.join(", "))));
+            notes.push(Assumption::OpenChoice.note(format!("{} taken", names.join(", "))));
         }
     }
     (edited(text, edits).0, notes)

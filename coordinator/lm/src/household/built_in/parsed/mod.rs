@@ -8,7 +8,8 @@ mod wishes;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-pub use prohibitions::{Prohibition, STATES as FORBIDDEN_STATES};
+pub use crate::Prohibition;
+pub(crate) use prohibitions::STATES as FORBIDDEN_STATES;
 
 use super::clauses::{clauses, is_remark, segments};
 use super::commands::command;
@@ -18,6 +19,7 @@ use super::robots::named_robots;
 use super::room::Room;
 use super::spelling::corrected;
 use super::text::{Reworded, blank, has_word};
+use crate::Note;
 use crate::reading::assumption::Assumption;
 use crate::world::WorldRequest;
 use crate::world::built_in::grammar::outline::{Outline, outline};
@@ -44,7 +46,7 @@ pub struct Constraints {
     /// A deadline that cannot be kept as one, and why.
     pub unread_deadline: Option<String>,
     /// The assumptions by which the prohibitions may say more than their words.
-    pub(crate) guesses: Vec<String>,
+    pub(crate) guesses: Vec<Note>,
     /// The instruction with its names corrected, and the bytes of its prohibitions and deadlines.
     text: String,
     restrictions: Vec<Range<usize>>,
@@ -53,7 +55,7 @@ pub struct Constraints {
     /// Those of them that the text goes on to give a place of their own.
     continued: Vec<String>,
     gaps: Vec<String>,
-    pub(super) notes: Vec<String>,
+    pub(super) notes: Vec<Note>,
     /// The reading, if the grammar accounts for every word. Its robots are those of `team`.
     pub(super) complete: Option<Reading>,
     /// The complete reading has what the network cannot find: a constraint, or one object among several of a type.
@@ -166,7 +168,7 @@ impl Constraints {
                     if !has_request && text[clause].split_whitespace().count() > 1 {
                         self.guesses.push(
                             Assumption::Guessed
-                                .encode(format!("\"{}\" is a deadline for the task", &text[bytes.clone()])),
+                                .note(format!("\"{}\" is a deadline for the task", &text[bytes.clone()])),
                         );
                     }
                     self.deadline = *time;
@@ -226,8 +228,10 @@ impl Constraints {
             let bytes = if instead.is_empty() { with_joint(bytes, text) } else { bytes.clone() };
             self.rest.push(text, done, bytes.start.max(done), None);
             self.rest.push(text, bytes.start.max(done), bytes.end, Some(&instead));
-            self.notes
-                .extend((!matches!(content, Content::Deadline(_))).then(|| format!("\"{said}\" {note}")));
+            self.notes.extend(
+                (!matches!(content, Content::Deadline(_)))
+                    .then(|| Note::remark(format!("\"{said}\" {note}"))),
+            );
             done = bytes.end;
         }
         self.rest.push(text, done, text.len(), None);
@@ -240,13 +244,13 @@ impl Constraints {
             let objects = Vec::from_iter(guessed).join(", ");
             reading
                 .notes
-                .push(Assumption::Guessed.encode(format!("which actions are forbidden for {objects}")));
+                .push(Assumption::Guessed.note(format!("which actions are forbidden for {objects}")));
         }
         // Pushing is forbidden along with picking up.
         if reading.wishes.iter().any(|wish| wish.states.contains_key("isMoved"))
             && self.prohibitions.iter().any(|it| it.skill == Some("PushObject"))
         {
-            reading.notes.push(Assumption::Widened.encode("every way of moving the object"));
+            reading.notes.push(Assumption::Widened.note("every way of moving the object"));
         }
         self.choose(reading, said, room);
         // The only object of its type goes by the type's name, as in goals.

@@ -1,5 +1,7 @@
 //! The grammar's forbidden actions as skills, and the choice of objects that they leave.
 
+use crate::Note;
+use crate::Prohibition;
 use lamma_domains::goal::PropertyValue;
 
 use super::Constraints;
@@ -31,20 +33,9 @@ const SKILLS: [(&str, &[&str]); 16] = [
     ("push", &["PushObject", "PullObject"]),
 ];
 
-/// Steps that must not occur.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Prohibition {
-    /// All, if there are none.
-    pub robots: Vec<String>,
-    /// Any, if there is none.
-    pub skill: Option<&'static str>,
-    /// The objects after the actor; `None` matches any.
-    pub args: Vec<Option<String>>,
-}
-
 impl Prohibition {
     /// `None` for one that [`Ban`] cannot express.
-    pub fn as_ban(&self) -> Option<Ban> {
+    pub(crate) fn as_ban(&self) -> Option<Ban> {
         let skill = self.skill.filter(|_| self.robots.is_empty())?;
         let (object, item) = match (&self.args[..], skill == "PutObject") {
             ([item, Some(place)], true) => (place.clone(), item.clone()),
@@ -90,11 +81,10 @@ pub fn prohibitions(forbidden: &[Forbidden], room: &Room<'_>) -> Vec<Prohibition
 }
 
 /// The assumptions by which a meaning's prohibitions may say more than their words.
-pub fn guesses(meaning: &Meaning, room: &Room<'_>) -> Vec<String> {
+pub fn guesses(meaning: &Meaning, room: &Room<'_>) -> Vec<Note> {
     // Open choices are about goals, and the household makes its own.
-    let is_guess = |note: &&String| {
-        Assumption::of(note).is_some_and(|kind| kind.narrows() && kind != Assumption::OpenChoice)
-    };
+    let is_guess =
+        |note: &&Note| note.kind.is_some_and(|kind| kind.narrows() && kind != Assumption::OpenChoice);
     let mut found = Vec::from_iter(meaning.assumptions.iter().filter(is_guess).cloned());
     let substitutes = meaning.forbidden.iter().find_map(|ban| {
         let [Some(_), Some(object), ..] = &ban.args[..] else { return None };
@@ -103,7 +93,7 @@ pub fn guesses(meaning: &Meaning, room: &Room<'_>) -> Vec<String> {
         };
         with_substitutes(Some(object.as_str()), "", true, room).into_iter().flatten().find(|it| !is_said(it))
     });
-    found.extend(substitutes.map(|object| Assumption::Widened.encode(format!("the same with {object}"))));
+    found.extend(substitutes.map(|object| Assumption::Widened.note(format!("the same with {object}"))));
     found
 }
 
@@ -222,7 +212,7 @@ impl Constraints {
                         let chosen = Vec::from_iter(each.iter().map(|(object, _)| object.name.as_str()));
                         reading
                             .notes
-                            .push(Assumption::OpenChoice.encode(format!("{} taken", chosen.join(", "))));
+                            .push(Assumption::OpenChoice.note(format!("{} taken", chosen.join(", "))));
                     }
                     let gap = format!("\"{}\" (too few permitted objects remain)", spaced(&wish.kind));
                     reading.gaps.extend((each.len() < count).then_some(gap));

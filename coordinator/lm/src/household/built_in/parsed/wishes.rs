@@ -47,7 +47,7 @@ impl Steps<'_> {
     }
 
     /// The steps of some clauses as plain commands, with the objects' own names.
-    pub fn commands(&self, is_own: impl Fn(&Step) -> bool) -> Option<String> {
+    pub(crate) fn commands(&self, is_own: impl Fn(&Step) -> bool) -> Option<String> {
         let first = self.all.iter().position(&is_own)?;
         let own = Vec::from_iter(self.all.iter().filter(|step| is_own(step)).cloned());
         let mut text = String::new();
@@ -75,7 +75,7 @@ impl Steps<'_> {
     }
 
     /// Words that mean an object, or any of its type if that will do.
-    pub fn noun(&self, object: &str) -> String {
+    pub(crate) fn noun(&self, object: &str) -> String {
         match self.general(object) {
             kind if kind == object => kind,
             kind => format!("the {}", spaced(kind.trim_end_matches("Basin"))),
@@ -131,7 +131,7 @@ impl Steps<'_> {
 
     /// The objects of a type that any step is about.
     fn used(&self, kind: &str) -> BTreeSet<&Name> {
-        let terms = self.all.iter().flat_map(|step| lamma_pddl::internal::terms(&step.goal));
+        let terms = self.all.iter().flat_map(|step| lamma_pddl::terms(&step.goal));
         let objects =
             terms.filter_map(|term| if let Term::Constant(object) = term { Some(object) } else { None });
         objects.filter(|object| self.room.kind_of(object.as_str()) == kind).collect()

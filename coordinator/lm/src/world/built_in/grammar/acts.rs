@@ -39,7 +39,7 @@ impl Act {
         self.marks.contains(&mark)
     }
 
-    pub fn sole_robot(&self) -> Option<&Name> {
+    pub(crate) fn sole_robot(&self) -> Option<&Name> {
         only(self.agent.as_ref()?.objects.iter())
     }
 
@@ -49,19 +49,19 @@ impl Act {
     }
 
     /// The clause's only phrase, if it has no verb and no amount: "in the yard".
-    pub fn relation(&self) -> Option<&Argument> {
+    pub(crate) fn relation(&self) -> Option<&Argument> {
         only(self.arguments.iter()).filter(|_| self.words.is_empty() && self.amount.is_none())
     }
 
     /// A description as a clause, with an empty first argument for what it describes.
-    pub fn with_subject(&self) -> Act {
+    pub(crate) fn with_subject(&self) -> Act {
         let mut whole = self.clone();
         whole.arguments.insert(0, Argument { role: "arg", group: Group::default() });
         whole
     }
 
     /// Whether its amount counts from the present value: "by 20", "add 20", "halve".
-    pub fn is_relative(&self) -> bool {
+    pub(crate) fn is_relative(&self) -> bool {
         let Some(amount) = &self.amount else { return false };
         let adds_or_takes =
             |word: &Word| word.is_a("add") || word.is_a("remove") || word.is("off out up down");
@@ -72,12 +72,12 @@ impl Act {
     }
 
     /// Whether its objects are to be dealt with in the order in which they are named.
-    pub fn is_ordered(&self) -> bool {
+    pub(crate) fn is_ordered(&self) -> bool {
         let is_patrol = self.words.iter().any(|word| word.is_form_of("patrol"));
         self.has("sequence") || is_patrol && self.arguments.iter().all(|it| !it.group.is_described)
     }
 
-    pub fn only_moves(&self) -> bool {
+    pub(crate) fn only_moves(&self) -> bool {
         self.amount.is_none()
             && self.words.iter().all(|it| ["move", "halt", "particle"].iter().any(|class| it.is_a(class)))
     }

@@ -9,6 +9,7 @@ use lamma_pddl::suggest::nearest;
 use super::Parsed;
 use super::frames::{Frame, Source};
 use super::world::World;
+use crate::Note;
 use crate::world::effects::{effects, is_feasible, literals};
 use crate::world::meaning::{Meaning, Step};
 use crate::world::words::Word;
@@ -48,9 +49,9 @@ impl World<'_> {
             let changed = format!("{}{term}{}", &text[..word.span.start], &text[word.span.end..]);
             let mut meaning = is_quick.then(|| self.sure(&changed))??;
             meaning.assumptions.push(if term.is_empty() {
-                format!("\"{said}\" is left out")
+                Note::remark(format!("\"{said}\" is left out"))
             } else {
-                format!("\"{said}\" is \"{term}\"")
+                Note::remark(format!("\"{said}\" is \"{term}\""))
             });
             (!meaning.steps.is_empty()).then_some(meaning)
         };
@@ -102,7 +103,7 @@ impl World<'_> {
     }
 
     /// One sentence for each of the first frames, checked by reading it.
-    pub fn examples(&self) -> Vec<String> {
+    pub(crate) fn examples(&self) -> Vec<String> {
         self.examples_of(|_| true)
     }
 

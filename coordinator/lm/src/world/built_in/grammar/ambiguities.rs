@@ -9,9 +9,7 @@ use crate::world::words::{stems, words};
 
 /// "Bring a bale to the clinic. Hay or straw."
 fn narrows_choice(earlier: &Clause, clause: &Clause) -> bool {
-    let chooses = |it: &Clause| {
-        it.effects.notes.iter().any(|note| Assumption::of(note) == Some(Assumption::OpenChoice))
-    };
+    let chooses = |it: &Clause| it.effects.notes.iter().any(|note| note.kind == Some(Assumption::OpenChoice));
     let lists = |it: &Clause| words(&it.text).iter().any(|word| word.is("or"));
     let is_bare = words(&clause.text).iter().all(|word| !word.is("to too also"));
     clause.has("fragment")

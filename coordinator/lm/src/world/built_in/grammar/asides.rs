@@ -19,6 +19,7 @@ use super::part::Content;
 use super::scope::{Effects, Goal};
 use super::tree::Node;
 use super::world::Unread;
+use crate::Note;
 use crate::reading::assumption::Assumption;
 use crate::world::effects::{is_feasible, literals, mentions};
 use crate::world::words::Word;
@@ -93,7 +94,7 @@ impl Walk<'_> {
             if is_attached && !may_end_it {
                 let text = &clause.text;
                 self.mission.notes.push(
-                    Assumption::Guessed.encode(format!("the time in \"{text}\" is a deadline for the task")),
+                    Assumption::Guessed.note(format!("the time in \"{text}\" is a deadline for the task")),
                 );
             } else {
                 self.doubt(span, TIMED_PROHIBITION, false);
@@ -201,7 +202,10 @@ impl Walk<'_> {
             None => act.marks.push("use"),
         }
         let mut effects = self.world.prohibition(act, &self.mission.scope)?;
-        effects.notes.push(format!("\"{}\" is interpreted as a prohibition", self.sentence.text(&part.span)));
+        effects.notes.push(Note::remark(format!(
+            "\"{}\" is interpreted as a prohibition",
+            self.sentence.text(&part.span)
+        )));
         self.restrict(part, effects);
         Ok(())
     }

@@ -102,21 +102,21 @@ impl<'a> Chart<'a> {
     }
 
     /// The readings of all the tokens, the cheapest first. There are none if the sentence takes too much work.
-    pub fn parse(&mut self, pattern: &Pattern) -> Vec<Edge> {
+    pub(crate) fn parse(&mut self, pattern: &Pattern) -> Vec<Edge> {
         let mut found = self.edges_from(pattern, 0);
         found.retain(|edge| edge.end == self.input.tokens().len() && !self.is_exhausted());
         found
     }
 
-    pub fn edges_from(&mut self, pattern: &Pattern, at: usize) -> Vec<Edge> {
+    pub(crate) fn edges_from(&mut self, pattern: &Pattern, at: usize) -> Vec<Edge> {
         pruned(self.matches(pattern, at))
     }
 
-    pub fn work(&self) -> usize {
+    pub(crate) fn work(&self) -> usize {
         self.work
     }
 
-    pub fn is_exhausted(&self) -> bool {
+    pub(crate) fn is_exhausted(&self) -> bool {
         self.work > MOST_WORK
     }
 

@@ -7,15 +7,15 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term, TypedName};
-use lamma_pddl::internal::{terms, with_object};
+use lamma_pddl::{Name, terms, with_object};
 
 use super::acts::Act;
 use super::group::Count;
 use super::mission::{Clause, Doubt, Mission};
 use super::scope::{Choice, Goal};
 use super::world::World;
+use crate::Note;
 use crate::reading::assumption::Assumption;
 use crate::world::words::words;
 
@@ -25,8 +25,8 @@ pub const NEAREST: &str = "I cannot tell which is nearest: specify it by name";
 const MOST_OPTIONS: usize = 256;
 
 /// The note on objects that are taken where others would do.
-pub fn taken_note(objects: &str) -> String {
-    Assumption::OpenChoice.encode(format!("{objects} taken"))
+pub fn taken_note(objects: &str) -> Note {
+    Assumption::OpenChoice.note(format!("{objects} taken"))
 }
 
 /// Whether a condition has an object, in a fact or in a number.
@@ -42,7 +42,7 @@ pub struct Selection<'a> {
 
 impl Selection<'_> {
     /// Whether an argument says "the nearest", and a goal does not leave that to the allocation.
-    pub fn guesses_nearest(&self, act: &Act, goal: &Goal, tuple: &[Name]) -> bool {
+    pub(crate) fn guesses_nearest(&self, act: &Act, goal: &Goal, tuple: &[Name]) -> bool {
         let is_left = |at: usize| goal.choices.iter().any(|choice| choice.sample == tuple[at]);
         let mut arguments = act.arguments.iter().enumerate();
         arguments.any(|(at, it)| it.group.has("nearest") && self.candidates[at].len() > 1 && !is_left(at))
@@ -51,7 +51,13 @@ impl Selection<'_> {
 
 impl World<'_> {
     /// The choices in the goal that a resolved clause (`act`) has for one tuple of objects.
-    pub fn choices(&self, act: &Act, all: &Selection<'_>, tuple: &[Name], goal: &Condition) -> Vec<Choice> {
+    pub(crate) fn choices(
+        &self,
+        act: &Act,
+        all: &Selection<'_>,
+        tuple: &[Name],
+        goal: &Condition,
+    ) -> Vec<Choice> {
         let [theme, _] = tuple else { return Vec::new() };
         let is_trip = self.mover(goal).as_ref() == Some(theme);
         let is_move = is_trip || self.moved(goal) == Some(theme);
@@ -88,7 +94,7 @@ impl World<'_> {
     }
 
     /// A goal for any of its options. `None` if it has no choice, or too many options.
-    pub fn widened(&self, goal: &Goal) -> Option<Condition> {
+    pub(crate) fn widened(&self, goal: &Goal) -> Option<Condition> {
         let Condition::Atom(atom) = &goal.condition else { return None };
         let mut atoms = vec![atom.clone()];
         let mut variables = Vec::new();
@@ -131,12 +137,12 @@ impl World<'_> {
 
 impl Goal {
     /// The robots that are named for the goal once it is widened.
-    pub fn robots_when_widened(&self) -> Vec<Name> {
+    pub(crate) fn robots_when_widened(&self) -> Vec<Name> {
         if self.choices.iter().any(|choice| choice.is_robot) { Vec::new() } else { self.robots.clone() }
     }
 
     /// The notes on its samples, which no longer hold once it is widened.
-    pub fn sample_notes(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn sample_notes(&self) -> impl Iterator<Item = Note> {
         self.choices.iter().map(|choice| taken_note(choice.sample.as_str()))
     }
 
@@ -170,12 +176,12 @@ impl Mission {
     }
 
     /// How many choices have a sample on which something depends.
-    pub fn bound_choices(&self) -> usize {
+    pub(crate) fn bound_choices(&self) -> usize {
         self.choices().filter(|(at, _, choice)| self.depends_on(*at, &choice.sample)).count()
     }
 
     /// The options on which something would depend if they were taken as samples.
-    pub fn bound_options(&self) -> BTreeSet<Name> {
+    pub(crate) fn bound_options(&self) -> BTreeSet<Name> {
         let options =
             self.choices().flat_map(|(at, _, choice)| choice.options.iter().map(move |it| (at, it)));
         options
@@ -201,7 +207,7 @@ impl Mission {
     }
 
     /// Keeps to the sample wherever a goal cannot be widened.
-    pub fn settle_choices(&mut self, world: &World<'_>) {
+    pub(crate) fn settle_choices(&mut self, world: &World<'_>) {
         for at in 0..self.clauses.len() {
             let clause = &self.clauses[at];
             if clause.is_void || clause.effects.goals.iter().all(|goal| goal.choices.is_empty()) {

@@ -17,7 +17,7 @@ use crate::world::effects::literals;
 
 impl World<'_> {
     /// The candidates of which a description is true, and the cost of its reading.
-    pub fn satisfying(
+    pub(crate) fn satisfying(
         &self,
         test: &Rc<Node>,
         candidates: &[Name],
@@ -127,12 +127,12 @@ impl World<'_> {
         if is_known { Ok(truths) } else { Err("nothing in this world relates them so".into()) }
     }
 
-    pub fn is_place(&self, object: &Name) -> bool {
+    pub(crate) fn is_place(&self, object: &Name) -> bool {
         self.names.places.contains(object)
     }
 
     /// Whether the statements of a condition hold, and what they speak of.
-    pub fn is_true(&self, condition: &Node, scope: &Scope) -> Result<(bool, Vec<Group>), Unread> {
+    pub(crate) fn is_true(&self, condition: &Node, scope: &Scope) -> Result<(bool, Vec<Group>), Unread> {
         let mut scope = Scope { is_test: true, ..scope.clone() };
         let mut truths = Vec::new();
         let mut referents = Vec::new();

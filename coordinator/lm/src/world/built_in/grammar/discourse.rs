@@ -25,6 +25,7 @@ use super::scope::{Effects, Goal};
 use super::sentence::{Sentence, gap_cost};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
+use crate::Note;
 
 /// Above this cost, a clause is read only by a chain of unlikely constructions, so the user must confirm it.
 const STRAINED: Cost = 11;
@@ -336,7 +337,9 @@ impl<'a> Walk<'a> {
             {
                 self.doubt(&purpose.span, "it may say which are meant", false);
             }
-            self.mission.notes.push(format!("\"{}\" asks for nothing", self.sentence.text(&purpose.span)));
+            self.mission
+                .notes
+                .push(Note::remark(format!("\"{}\" asks for nothing", self.sentence.text(&purpose.span))));
         }
         // "Two crates to the hall, any two"
         let is_choice =

@@ -8,8 +8,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use lamma_pddl::ast::{Atom, Condition, Term, TypedName};
-use lamma_pddl::internal::{all, any, not, with_object};
-use lamma_pddl::{Name, parse_condition};
+use lamma_pddl::{Name, all, any, not, parse_condition, with_object};
 
 use super::acts::Act;
 use super::group::{Count, Description, Extension, Group};
@@ -64,7 +63,7 @@ pub fn description(group: &Group) -> Option<Description> {
 
 impl World<'_> {
     /// The types that make up a range, each with its objects that are not in the range.
-    pub fn kinds_in(&self, range: &[Name]) -> Vec<(Name, Vec<Name>)> {
+    pub(crate) fn kinds_in(&self, range: &[Name]) -> Vec<(Name, Vec<Name>)> {
         let types = &self.vocabulary.objects.types;
         let range = BTreeSet::from_iter(range);
         let mut kinds: Vec<(Name, Vec<Name>)> = Vec::new();
@@ -92,7 +91,7 @@ impl World<'_> {
     }
 
     /// The declared type for a kind, and what else has to hold of an object. Without types, a kind is a predicate.
-    pub fn as_declared(&self, kind: &Name, object: &Name) -> (Name, Condition) {
+    pub(crate) fn as_declared(&self, kind: &Name, object: &Name) -> (Name, Condition) {
         if !self.vocabulary.domain.types.is_empty() || *kind == "object" {
             return (kind.clone(), Condition::TRUE);
         }
@@ -124,7 +123,7 @@ impl World<'_> {
         Some(any(options))
     }
 
-    pub fn is_of_kind(&self, object: &Name, kind: &Name) -> bool {
+    pub(crate) fn is_of_kind(&self, object: &Name, kind: &Name) -> bool {
         self.vocabulary.objects.types.get(object).is_some_and(|own| own.contains(kind))
     }
 
@@ -139,7 +138,7 @@ impl World<'_> {
     }
 
     /// "Heavy totes or tote 2"
-    pub fn union(&self, parts: &[Group]) -> Extension {
+    pub(crate) fn union(&self, parts: &[Group]) -> Extension {
         if parts.iter().all(|part| part.extension.is_listed()) {
             return Extension::Listed;
         }
@@ -155,7 +154,7 @@ impl World<'_> {
     }
 
     /// "All totes except the heavy ones"
-    pub fn excepting(&self, group: &Group, excepted: &Group) -> Extension {
+    pub(crate) fn excepting(&self, group: &Group, excepted: &Group) -> Extension {
         if self.rule.is_none() || group.extension.is_listed() && !is_general(excepted) {
             return group.extension.clone();
         }
@@ -167,7 +166,7 @@ impl World<'_> {
     }
 
     /// Those of the kinds in `range` that are not in a group.
-    pub fn complement(&self, group: &Group, range: Vec<Name>) -> Extension {
+    pub(crate) fn complement(&self, group: &Group, range: Vec<Name>) -> Extension {
         if self.rule.is_none() || !is_general(group) {
             return Extension::Listed;
         }
@@ -175,7 +174,13 @@ impl World<'_> {
     }
 
     /// The group once a description has left only the objects that are `kept`.
-    pub fn restricted(&self, group: &Group, test: &Rc<Node>, kept: &[Name], scope: &Scope) -> Extension {
+    pub(crate) fn restricted(
+        &self,
+        group: &Group,
+        test: &Rc<Node>,
+        kept: &[Name],
+        scope: &Scope,
+    ) -> Extension {
         if self.rule.is_none() {
             return Extension::Listed;
         }

@@ -5,9 +5,8 @@
 //! repetitions and its stay), or else is a *shortfall*, of which the user is told. An extent is about the
 //! whole mission, so words about one of several clauses make none. A *step* here is a sub-goal.
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term};
-use lamma_pddl::internal::substitute;
+use lamma_pddl::{Name, substitute};
 
 use super::choices::taken_note;
 use super::modifiers::{Modifier, Reach, Said, modifiers};

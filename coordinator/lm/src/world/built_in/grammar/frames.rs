@@ -175,12 +175,12 @@ impl Frame {
         Frame { is_action: true, ..frame }
     }
 
-    pub fn is_place(&self) -> bool {
+    pub(crate) fn is_place(&self) -> bool {
         matches!(self.source, Source::Location | Source::Relation)
     }
 
     /// Whether the words ask for this frame or its opposite. `is_verb` tells the words that ask for something else.
-    pub fn fit(&self, said: &[Word], is_verb: &dyn Fn(&Word) -> bool) -> Option<Fit<'_>> {
+    pub(crate) fn fit(&self, said: &[Word], is_verb: &dyn Fn(&Word) -> bool) -> Option<Fit<'_>> {
         let (mut cost, mut wanted) = self.keys_in(said)?;
         let is_own = |word: &Word| self.words.iter().any(|own| own.stem == word.stem);
         let has_light_verb = said.iter().any(|word| word.is_a("light"));

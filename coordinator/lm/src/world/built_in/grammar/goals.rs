@@ -28,7 +28,7 @@ use crate::world::meaning::MOST_GOALS;
 use crate::world::words::Word;
 
 impl World<'_> {
-    pub fn clause(&self, clause: &Rc<Node>, scope: &Scope) -> Result<Effects, Unread> {
+    pub(crate) fn clause(&self, clause: &Rc<Node>, scope: &Scope) -> Result<Effects, Unread> {
         let mut all = Effects::default();
         let mut scope = std::borrow::Cow::Borrowed(scope);
         if let Some(formula) = clause.get("formula").and_then(|formula| formula.word.as_ref()) {
@@ -106,7 +106,7 @@ impl World<'_> {
         let condition = parse_condition(text).map_err(|_| "that is no PDDL condition")?;
         let domain = &self.vocabulary.domain;
         for leaf in condition.leaves() {
-            for (name, args) in lamma_pddl::internal::reads(leaf) {
+            for (name, args) in lamma_pddl::reads(leaf) {
                 let mut signatures = domain.predicates.iter().chain(&domain.functions);
                 let own = signatures.find(|it| it.name == *name && it.params.len() == args.len());
                 let fits = |(term, param): (&Term, &TypedName)| !matches!(term, Term::Constant(it) if !self.vocabulary.fits(it, param));
@@ -268,7 +268,7 @@ impl World<'_> {
         Ok(found)
     }
 
-    pub fn is_robots(&self, group: &Group) -> bool {
+    pub(crate) fn is_robots(&self, group: &Group) -> bool {
         !group.objects.is_empty() && group.objects.iter().all(|object| self.is_robot(object))
     }
 
@@ -301,14 +301,14 @@ impl World<'_> {
     }
 
     /// "Leave the hall": to be there no longer.
-    pub fn leaving(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
+    pub(crate) fn leaving(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
         act.arguments.iter_mut().filter(|it| it.role == "from").for_each(|it| it.role = "in");
         let mut found = self.reached(&act, scope, false)?;
         for goal in &mut found.goals {
             if !act.is_negated && !self.holds(&goal.condition) {
                 return Err(format!("{} is not currently true", goal.condition).into());
             }
-            goal.condition = lamma_pddl::internal::not(goal.condition.clone());
+            goal.condition = lamma_pddl::not(goal.condition.clone());
         }
         Ok(found)
     }
@@ -575,7 +575,7 @@ impl World<'_> {
     }
 
     /// The object that a goal puts somewhere.
-    pub fn moved<'c>(&self, goal: &'c Condition) -> Option<&'c Name> {
+    pub(crate) fn moved<'c>(&self, goal: &'c Condition) -> Option<&'c Name> {
         let Condition::Atom(atom) = goal else { return None };
         let frame =
             self.frames.iter().find(|it| it.source == Source::Location && it.name == atom.predicate)?;
@@ -585,7 +585,7 @@ impl World<'_> {
     }
 
     /// The robot whose place a condition is about.
-    pub fn mover(&self, condition: &Condition) -> Option<Name> {
+    pub(crate) fn mover(&self, condition: &Condition) -> Option<Name> {
         let [(atom, _)] = literals(condition)[..] else { return None };
         let is_moving = self.frames.iter().any(|it| it.is_place() && it.name == atom.predicate)
             && self.vocabulary.is_robots_value(&atom.predicate);
@@ -662,7 +662,7 @@ impl World<'_> {
     }
 
     /// The objects that a count comes to, of candidates in the order of preference.
-    pub fn chosen(
+    pub(crate) fn chosen(
         &self,
         group: &Group,
         mut candidates: Vec<Name>,

@@ -52,7 +52,7 @@ impl Group {
         self.marks.contains(&mark)
     }
 
-    pub fn described(objects: Vec<Name>, count: Count) -> Self {
+    pub(crate) fn described(objects: Vec<Name>, count: Count) -> Self {
         Group { kind: objects.clone().into(), objects, count, is_described: true, ..Group::default() }
     }
 
@@ -91,7 +91,7 @@ impl Extension {
     }
 
     /// After some of its present objects have been picked.
-    pub fn narrowed(&self) -> Extension {
+    pub(crate) fn narrowed(&self) -> Extension {
         if self.is_listed() { Extension::Listed } else { Extension::Passing }
     }
 }

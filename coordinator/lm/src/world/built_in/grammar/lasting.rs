@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{Condition, Term, TypedName};
-use lamma_pddl::internal::{all, any, not, terms, with_object};
-use lamma_pddl::{Name, parse_condition};
+use lamma_pddl::{Name, all, any, not, parse_condition, terms, with_object};
 
 use super::acts::Act;
 use super::extension::{description, fresh_name, is_general, is_none_of, subject, variable};
@@ -46,7 +45,7 @@ impl Sample {
 
 impl World<'_> {
     /// Puts samples in the place of a clause's descriptions, if it is part of a rule and has any.
-    pub fn take_samples(&self, act: &mut Act) -> Result<Vec<Sample>, Unread> {
+    pub(crate) fn take_samples(&self, act: &mut Act) -> Result<Vec<Sample>, Unread> {
         if self.rule.is_none() {
             return Ok(Vec::new());
         }
@@ -91,7 +90,7 @@ impl World<'_> {
     }
 
     /// What a clause forbids, with the descriptions in the place of their samples.
-    pub fn generalised(&self, mut found: Effects, samples: &[Sample]) -> Result<Effects, Unread> {
+    pub(crate) fn generalised(&self, mut found: Effects, samples: &[Sample]) -> Result<Effects, Unread> {
         if samples.is_empty() {
             return Ok(found);
         }
@@ -118,7 +117,7 @@ impl World<'_> {
     }
 
     /// "Recharge only in dry bays": the pattern for the values of a parameter that do not fit the site's description.
-    pub fn outside(
+    pub(crate) fn outside(
         &self,
         pattern: &Forbidden,
         at: usize,

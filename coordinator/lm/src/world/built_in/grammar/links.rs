@@ -4,9 +4,8 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term};
-use lamma_pddl::internal::all;
+use lamma_pddl::{Name, all};
 
 use super::acts::Act;
 use super::frames::{Fit, Frame, Source};

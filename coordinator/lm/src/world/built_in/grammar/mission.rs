@@ -11,13 +11,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
-use lamma_pddl::internal::{substitute, terms};
+use lamma_pddl::{Name, substitute, terms};
 
 use super::acts::Act;
 use super::scope::{Effects, Goal, Scope};
 use super::world::World;
+use crate::Note;
 use crate::world::effects::{literals, mentions};
 use crate::world::forbidden::against_robots;
 use crate::world::meaning::{Draft, MOST_GOALS, Step, Wanted};
@@ -85,7 +85,7 @@ pub struct Mission {
     pub remarks: Vec<Remark>,
     /// True statements.
     pub facts: Vec<String>,
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
     pub doubts: Vec<Doubt>,
     pub gaps: Vec<String>,
     pub is_no_command: bool,
@@ -108,20 +108,20 @@ impl Clause {
             || mark == "by" && self.effects.act.as_ref().is_some_and(|act| act.has(mark))
     }
 
-    pub fn is_work(&self) -> bool {
+    pub(crate) fn is_work(&self) -> bool {
         !self.effects.goals.is_empty()
     }
 
-    pub fn restricts(&self) -> bool {
+    pub(crate) fn restricts(&self) -> bool {
         !self.effects.forbidden.is_empty() || !self.effects.idle.is_empty()
     }
 
     /// Whether it only forbids something, or keeps it so.
-    pub fn is_prohibition(&self) -> bool {
+    pub(crate) fn is_prohibition(&self) -> bool {
         !self.is_work() && (self.restricts() || !self.effects.invariants.is_empty())
     }
 
-    pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
+    pub(crate) fn conditions(&self) -> impl Iterator<Item = &Condition> {
         self.effects.goals.iter().map(|goal| &goal.condition)
     }
 
@@ -132,7 +132,7 @@ impl Clause {
 
     /// Whether the clause may be a report and no command, as in "tote 1 in bay 3", "gate A closed", "r1
     /// battery 20%": without a verb, only a direction makes a command.
-    pub fn may_report(&self) -> bool {
+    pub(crate) fn may_report(&self) -> bool {
         let is_reading = |act: &Act| act.has("agent") && act.arguments.is_empty() && act.amount.is_some();
         let Some(act) =
             self.effects.act.as_ref().filter(|act| (act.has("terse") || is_reading(act)) && !act.is_negated)
@@ -151,7 +151,7 @@ impl Clause {
     }
 
     /// Gives the robots to the goals that have none.
-    pub fn assign(&mut self, robots: &[Name]) {
+    pub(crate) fn assign(&mut self, robots: &[Name]) {
         for goal in Rc::make_mut(&mut self.effects).goals.iter_mut().filter(|goal| goal.robots.is_empty()) {
             goal.robots = robots.to_vec();
             // "Go to the hall, r1": a goal's one variable is its actor.
@@ -180,7 +180,7 @@ impl Mission {
         super::is_same(&one, &other)
     }
 
-    pub fn untouched(&self) -> BTreeSet<Name> {
+    pub(crate) fn untouched(&self) -> BTreeSet<Name> {
         let all = self.clauses.iter().filter(|clause| !clause.is_void);
         let spared = |clause: &Clause| {
             let Effects { untouched, idle, unwanted, forbidden, .. } = &*clause.effects;
@@ -196,7 +196,7 @@ impl Mission {
         all.flat_map(spared).collect()
     }
 
-    pub fn draft(mut self, world: &World<'_>) -> (Draft, Vec<Doubt>) {
+    pub(crate) fn draft(mut self, world: &World<'_>) -> (Draft, Vec<Doubt>) {
         self.order_ends();
         self.write_out_repetitions(world);
         let mut draft = Draft::default();
@@ -221,7 +221,7 @@ impl Mission {
         self.notes.extend(all.notes);
         if let (Some(text), true) = (&self.skipped, draft.meaning.steps.is_empty()) {
             draft.add(Condition::TRUE, &Wanted { text, ..Wanted::default() }, 0, world.vocabulary);
-            self.notes.push(format!("\"{text}\" requires no action in the current state"));
+            self.notes.push(Note::remark(format!("\"{text}\" requires no action in the current state")));
         }
         self.account(&draft);
         draft.meaning.assumptions = self.notes;
@@ -388,7 +388,7 @@ impl Mission {
 
     /// Adds the clauses' goals to the draft, in their order. Returns the notes on samples that widening has
     /// made untrue.
-    fn add_steps(&mut self, draft: &mut Draft, world: &World<'_>) -> Vec<String> {
+    fn add_steps(&mut self, draft: &mut Draft, world: &World<'_>) -> Vec<Note> {
         // Which goals undo each other shows in their samples, so they are widened last.
         let mut choices = Vec::new();
         let mut steps: Vec<Option<Vec<usize>>> = vec![None; self.clauses.len()];
@@ -480,7 +480,7 @@ impl Mission {
             if objects.is_empty()
                 || objects.iter().any(|it| banned.contains(it) || *is_harmless && wanted.contains(it))
             {
-                self.notes.push(format!("\"{text}\" asks for nothing"));
+                self.notes.push(Note::remark(format!("\"{text}\" asks for nothing")));
             } else {
                 self.doubts.push(Doubt {
                     text: format!("\"{text}\": this may affect what should be done"),
@@ -490,8 +490,8 @@ impl Mission {
         }
         let is_idle = draft.meaning.steps.is_empty();
         for text in &self.facts {
-            if is_idle { &mut self.gaps } else { &mut self.notes }
-                .push(format!("\"{text}\": it is a statement"));
+            let remark = format!("\"{text}\": it is a statement");
+            if is_idle { self.gaps.push(remark) } else { self.notes.push(Note::remark(remark)) }
         }
         if let (Some(text), Some(is_so)) = (&self.question, self.test) {
             self.gaps.push(format!(

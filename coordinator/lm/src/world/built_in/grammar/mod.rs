@@ -69,8 +69,10 @@ use std::rc::Rc;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
+use crate::Note;
 use crate::reading::answer::{Clarification, too_long};
-use crate::world::meaning::{Draft, Interpretation, MOST_READINGS, Meaning, Step, WorldRequest};
+use crate::world::Interpretation;
+use crate::world::meaning::{Draft, MOST_READINGS, Meaning, Step, WorldRequest};
 use crate::world::same_robot::{Robots, says_same};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{unread_sign, words};
@@ -232,7 +234,7 @@ impl<'a> Parsed<'a> {
             if *is_doubtful {
                 walk.doubt(&(*at..at + 1), &format!("it may be a typo for \"{meant}\""), false);
             } else {
-                walk.mission.notes.push(format!("\"{typed}\" is \"{meant}\""));
+                walk.mission.notes.push(Note::remark(format!("\"{typed}\" is \"{meant}\"")));
             }
         }
         Mission { links: walk.links, ..walk.mission }
@@ -290,7 +292,11 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     let doubts = doubts.into_iter().map(|doubt| doubt.text);
     // What may be no command at all is not assumed to be one.
     let assume = request.assume && !is_no_command;
-    if assume { &mut draft.meaning.assumptions } else { &mut draft.gaps }.extend(doubts);
+    if assume {
+        draft.meaning.assumptions.extend(doubts.into_iter().map(Note::remark));
+    } else {
+        draft.gaps.extend(doubts);
+    }
     let mut readings = Vec::new();
     let finished = draft.finish(&WorldRequest { assume, ..*request }, || {
         if has_gaps {
@@ -308,7 +314,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     });
     match finished {
         Interpretation::Understood(meaning) => Heard::Sure(meaning),
-        Interpretation::Clarify(clarification) => {
+        Interpretation::Clarify(clarification, _) => {
             let mut distinct: Vec<Meaning> = Vec::new();
             for mut reading in readings
                 .into_iter()
@@ -408,7 +414,6 @@ pub fn named(request: &WorldRequest<'_>) -> Named {
 
 impl Vocabulary {
     /// The objects that an instruction calls by their own names, and not by their type.
-    #[doc(hidden)]
     pub fn objects_named(&self, facts: &BTreeSet<GroundAtom>, instruction: &str) -> BTreeSet<Name> {
         names_in(self, facts, instruction).0
     }

@@ -92,12 +92,15 @@ impl Draft {
 }
 
 impl Table {
-    pub fn get(&self, words: &[Word]) -> Option<&(Cost, Rc<[Name]>)> {
+    pub(crate) fn get(&self, words: &[Word]) -> Option<&(Cost, Rc<[Name]>)> {
         self.0.get(&key(words))
     }
 
     /// The entries with which the words begin, each with its length.
-    pub fn beginning<'a>(&'a self, words: &'a [Word]) -> impl Iterator<Item = (usize, Cost, &'a Rc<[Name]>)> {
+    pub(crate) fn beginning<'a>(
+        &'a self,
+        words: &'a [Word],
+    ) -> impl Iterator<Item = (usize, Cost, &'a Rc<[Name]>)> {
         let entry =
             |length: usize| self.get(&words[..length]).map(|(cost, objects)| (length, *cost, objects));
         (1..=words.len().min(LONGEST)).filter_map(entry)
@@ -169,12 +172,12 @@ impl Names {
         Names { own, kinds, labels, initials, spelt, places, sorts }
     }
 
-    pub fn sort(&self, object: &Name) -> usize {
+    pub(crate) fn sort(&self, object: &Name) -> usize {
         self.sorts.get(object).copied().unwrap_or(usize::MAX)
     }
 
     /// "Atlas" only looks like a plural.
-    pub fn is_plural(&self, word: &Word) -> bool {
+    pub(crate) fn is_plural(&self, word: &Word) -> bool {
         let looks_so = ["as", "is", "os", "us", "ns"].iter().any(|end| word.text.ends_with(end));
         word.is_plural() && !(looks_so && self.spelt.contains(&word.text))
     }

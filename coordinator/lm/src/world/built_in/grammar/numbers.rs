@@ -6,11 +6,10 @@
 
 use std::cmp::Reverse;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{
     Action, AssignOp, Comparison, Condition, Decimal, Effect, FunctionTerm, NumericExpr, Signature, Term,
 };
-use lamma_pddl::internal::{all, substitute};
+use lamma_pddl::{Name, all, substitute};
 
 use super::acts::Act;
 use super::group::only;
@@ -171,7 +170,7 @@ impl World<'_> {
         Ok(Measure { function: function.name.clone(), places, factor, rises, said: said.to_vec(), cost: 1 })
     }
 
-    pub fn measure(&self, act: &Act, objects: &[&Name], is_test: bool) -> Result<Measure, Unread> {
+    pub(crate) fn measure(&self, act: &Act, objects: &[&Name], is_test: bool) -> Result<Measure, Unread> {
         if self.vocabulary.domain.functions.is_empty() {
             return Err("this world has no numbers".into());
         }
@@ -195,7 +194,7 @@ impl World<'_> {
     }
 
     /// The comparison that an act asks of a function of these objects.
-    pub fn compared(
+    pub(crate) fn compared(
         &self,
         measure: &Measure,
         act: &Act,
@@ -295,7 +294,7 @@ impl World<'_> {
     }
 
     /// The `count` objects with the most or the least of something, and any that tie with them.
-    pub fn best(&self, best: &Node, objects: &[Name], count: usize) -> Result<Vec<Name>, Unread> {
+    pub(crate) fn best(&self, best: &Node, objects: &[Name], count: usize) -> Result<Vec<Name>, Unread> {
         let said = Vec::from_iter(best.words().cloned());
         let mut directions = said.iter().filter_map(|word| Some((word, word.direction()?)));
         let (degree, mut rises) =

@@ -3,9 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
-use lamma_pddl::internal::{reads, terms};
+use lamma_pddl::{Name, reads, terms};
 
 use super::acts::Act;
 use super::frames::Source;
@@ -33,18 +32,18 @@ impl World<'_> {
     }
 
     /// Whether earlier work changes a fact or a number of a condition.
-    pub fn is_changed(&self, condition: &Condition, scope: &Scope) -> bool {
+    pub(crate) fn is_changed(&self, condition: &Condition, scope: &Scope) -> bool {
         self.pending(scope).any(|goal| overlap(goal, condition))
     }
 
     /// Whether earlier work changes a number of one of the objects.
-    pub fn changes_number(&self, objects: &[Name], scope: &Scope) -> bool {
+    pub(crate) fn changes_number(&self, objects: &[Name], scope: &Scope) -> bool {
         let numbers = self.pending(scope).filter(|goal| literals(goal).is_empty());
         numbers.flat_map(terms).any(|term| matches!(term, Term::Constant(it) if objects.contains(it)))
     }
 
     /// The pending goals that take an object from its place.
-    pub fn moves_of<'s>(&self, object: &Name, scope: &'s Scope) -> Vec<&'s Condition> {
+    pub(crate) fn moves_of<'s>(&self, object: &Name, scope: &'s Scope) -> Vec<&'s Condition> {
         self.pending(scope).filter(|goal| self.displaces(goal, object)).collect()
     }
 
@@ -61,7 +60,7 @@ impl World<'_> {
     }
 
     /// Whether earlier work brings one of the objects to one of the places.
-    pub fn arrives(&self, objects: &[Name], places: &[Name], scope: &Scope) -> bool {
+    pub(crate) fn arrives(&self, objects: &[Name], places: &[Name], scope: &Scope) -> bool {
         self.pending(scope).any(|goal| {
             self.moved(goal).is_some_and(|it| objects.contains(it))
                 && places.iter().any(|place| mentions(goal, place))
@@ -75,7 +74,7 @@ impl World<'_> {
     }
 
     /// Whether earlier work changes what an act says of one of its subjects.
-    pub fn is_outdated(&self, act: &Act, subjects: &[Name], scope: &Scope) -> bool {
+    pub(crate) fn is_outdated(&self, act: &Act, subjects: &[Name], scope: &Scope) -> bool {
         if scope.earlier.is_empty() {
             return false;
         }

@@ -23,7 +23,7 @@ use crate::world::words::Word;
 const FALSE_DESCRIPTION: Cost = 7;
 
 impl World<'_> {
-    pub fn group(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
+    pub(crate) fn group(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
         let key = phrase.children.iter().fold(0, |key, child| super::tree::extended(key, child));
         let known = self.groups.borrow().get(&key).cloned();
         let found = known.unwrap_or_else(|| {
@@ -208,7 +208,7 @@ impl World<'_> {
     }
 
     /// Whether a group has the objects of one type, and all of them.
-    pub fn is_whole_kind(&self, group: &Group) -> bool {
+    pub(crate) fn is_whole_kind(&self, group: &Group) -> bool {
         group.objects.first().is_some_and(|first| *self.kind_of(first) == *group.objects)
     }
 
@@ -448,7 +448,7 @@ impl World<'_> {
     }
 
     /// Keeps the objects of which a description is true.
-    pub fn restrict(&self, group: &mut Group, test: &Rc<Node>, scope: &Scope) -> Result<(), Unread> {
+    pub(crate) fn restrict(&self, group: &mut Group, test: &Rc<Node>, scope: &Scope) -> Result<(), Unread> {
         if group.count == Count::First || group.has("own") {
             return Err(Unread::Unlikely);
         }
@@ -481,7 +481,7 @@ impl World<'_> {
         Ok(())
     }
 
-    pub fn except(&self, group: &mut Group, exception: &Node, scope: &Scope) -> Result<(), Unread> {
+    pub(crate) fn except(&self, group: &mut Group, exception: &Node, scope: &Scope) -> Result<(), Unread> {
         let within = Scope { within: Some(group.objects.clone()), ..scope.clone() };
         let mut excepted = self.group(exception, &within)?;
         let is_robots = group.objects.iter().chain(&excepted.objects).all(|it| self.is_robot(it));

@@ -1,8 +1,8 @@
 //! What a clause forbids: an effect, an action, a way, the use of an object, or a change of what is to be kept.
 
-use lamma_pddl::Name;
+use crate::Note;
 use lamma_pddl::ast::{Action, Atom, Condition, Term};
-use lamma_pddl::internal::not;
+use lamma_pddl::{Name, not};
 
 use super::acts::{Act, Argument};
 use super::frames::Source;
@@ -31,8 +31,8 @@ fn any_of(action: &Action) -> Forbidden {
 }
 
 /// The assumption about a verb that means only some ways of moving.
-fn any_move(verb: &Word) -> String {
-    Assumption::Widened.encode(format!("\"{}\" is interpreted as any move", verb.text))
+fn any_move(verb: &Word) -> Note {
+    Assumption::Widened.note(format!("\"{}\" is interpreted as any move", verb.text))
 }
 
 /// Every object that a phrase can mean under a negation.
@@ -48,7 +48,7 @@ pub fn definite(group: &Group) -> Result<&[Name], Unread> {
 }
 
 impl World<'_> {
-    pub fn prohibition(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
+    pub(crate) fn prohibition(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
         if act.has("permit") && !act.is_negated {
             // "Only r1 may …" forbids it to the others.
             let agent = act.agent.as_mut().filter(|it| it.has("only") || act.marks.contains(&"only"));
@@ -231,7 +231,7 @@ impl World<'_> {
     }
 
     /// "Scrub it at the quay", "fire it in the gas kiln": the action is forbidden everywhere else.
-    pub fn at_site(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
+    pub(crate) fn at_site(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
         let site = act.arguments.pop().ok_or("it names no place")?.group;
         definite(&site)?;
         // In "label the kegs in the yard", the yard is where they are.
@@ -299,7 +299,7 @@ impl World<'_> {
     }
 
     /// "Don't touch tote 1", "without using dock 2": no action has it as an argument, except to leave it.
-    pub fn unused(&self, act: &Act, robots: &[Name]) -> Result<Effects, Unread> {
+    pub(crate) fn unused(&self, act: &Act, robots: &[Name]) -> Result<Effects, Unread> {
         let objects = match (&act.arguments[..], &act.words[..]) {
             ([], [_, ..]) => return self.by_action(act, robots),
             ([], []) if !robots.is_empty() => robots,
@@ -366,7 +366,7 @@ impl World<'_> {
     }
 
     /// "Without using the lift", "r1 must not recharge": the actions that have these words in their names.
-    pub fn by_action(&self, act: &Act, robots: &[Name]) -> Result<Effects, Unread> {
+    pub(crate) fn by_action(&self, act: &Act, robots: &[Name]) -> Result<Effects, Unread> {
         let said = Vec::from_iter(act.words.iter().filter(|it| !it.is_a("light") || act.words.len() == 1));
         let is_named = |action: &&Action| {
             let own = self.words_of(&action.name);
@@ -408,7 +408,7 @@ impl World<'_> {
     }
 
     /// An action with its arguments, `*` for any.
-    pub fn pattern(&self, text: &str) -> Result<Forbidden, Unread> {
+    pub(crate) fn pattern(&self, text: &str) -> Result<Forbidden, Unread> {
         let mut parts = text.trim_matches(['(', ')']).split_whitespace();
         let name = parts.next().unwrap_or_default();
         let args = Vec::from_iter(parts.map(|part| (part != "*").then(|| Name::new(part))));

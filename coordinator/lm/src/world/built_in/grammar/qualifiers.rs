@@ -8,6 +8,7 @@ use std::ops::Range;
 use super::part::Content;
 use super::sentence::Sentence;
 use super::{MOST_WORK, Parsed, Reading};
+use crate::Note;
 use crate::reading::assumption::Assumption;
 
 /// So many words after a prohibition's last name may begin a qualifier. The ones before it belong to the verb.
@@ -15,7 +16,7 @@ const MOST_STARTS: usize = 4;
 
 impl Parsed<'_> {
     /// The assumption about the first such words in a reading, if there are any.
-    pub(super) fn passed_over(&self, reading: &Reading) -> Option<String> {
+    pub(super) fn passed_over(&self, reading: &Reading) -> Option<Note> {
         let find = |clause: &str| {
             let all = self.text.match_indices(clause).map(|(at, _)| at..at + clause.len());
             Vec::from_iter(all.filter(|bytes| !bytes.is_empty()))
@@ -35,7 +36,7 @@ impl Parsed<'_> {
             work += parsed.work;
             restricts_alike(reading, &parsed.reading(0))
         })?;
-        Some(Assumption::Guessed.encode(format!("\"{}\" does not limit the prohibition", &self.text[tail])))
+        Some(Assumption::Guessed.note(format!("\"{}\" does not limit the prohibition", &self.text[tail])))
     }
 }
 
@@ -104,7 +105,7 @@ mod tests {
             let parsed = Parsed::new(&world, &text);
             parsed.passed_over(&parsed.reading(0))
         };
-        assert!(note("but don't enter bay 2 for long").is_some_and(|it| it.contains("\"for long\"")));
+        assert!(note("but don't enter bay 2 for long").is_some_and(|it| it.text.contains("\"for long\"")));
         assert_eq!(note("without entering bay 2"), None);
         assert_eq!(note("but don't enter bay 2 please"), None);
     }

@@ -82,7 +82,7 @@ fn clause(tree: &[Rc<Node>]) -> Option<String> {
 
 impl World<'_> {
     /// The trees that may ask for a goal, the plainest first.
-    pub fn goal_trees(&self, goal: &Condition) -> Vec<Tree> {
+    pub(crate) fn goal_trees(&self, goal: &Condition) -> Vec<Tree> {
         let mut trees = Vec::new();
         if *goal == Condition::TRUE {
             trees.push(vec![Node::mark("nothing")]);

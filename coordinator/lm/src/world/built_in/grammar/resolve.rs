@@ -13,7 +13,7 @@ use super::world::{Unread, World};
 const ROLES: [&str; 9] = ["arg", "to", "in", "from", "with", "of", "via", "near", "between"];
 
 impl World<'_> {
-    pub fn act(&self, clause: &Node, scope: &Scope) -> Result<Act, Unread> {
+    pub(crate) fn act(&self, clause: &Node, scope: &Scope) -> Result<Act, Unread> {
         let mut act = Act {
             is_negated: clause.is_negated(),
             words: clause.words().cloned().collect(),
@@ -90,7 +90,7 @@ impl World<'_> {
     }
 
     /// A group as robots.
-    pub fn crew(&self, mut group: Group) -> Result<Group, Unread> {
+    pub(crate) fn crew(&self, mut group: Group) -> Result<Group, Unread> {
         if group.has("bare")
             || group.has("thing")
             || !group.is_described && !group.objects.iter().all(|it| self.is_robot(it))
@@ -128,7 +128,7 @@ impl World<'_> {
     }
 
     /// The previous act with what a fragment says in the place of its like: "fill vat 1 to 40 and vat 2 to 20".
-    pub fn completed(&self, fragment: Act, scope: &Scope) -> Result<Act, Unread> {
+    pub(crate) fn completed(&self, fragment: Act, scope: &Scope) -> Result<Act, Unread> {
         let previous = scope.previous.as_ref().ok_or(Unread::Context)?;
         if previous.is_negated && !["affirm", "again"].iter().any(|mark| fragment.has(mark))
             || previous.has("mention")

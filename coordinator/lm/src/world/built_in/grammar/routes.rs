@@ -12,7 +12,7 @@ use crate::world::meaning::MOST_GOALS;
 
 impl World<'_> {
     /// Whether a goal wants any robot at a place.
-    pub fn is_visit(&self, goal: &Condition) -> bool {
+    pub(crate) fn is_visit(&self, goal: &Condition) -> bool {
         let is_place = |name| self.vocabulary.is_robots_value(name);
         matches!(goal, Condition::Exists(..))
             && literals(goal).first().is_some_and(|(atom, set)| *set && is_place(&atom.predicate))

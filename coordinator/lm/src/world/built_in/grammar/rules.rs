@@ -70,7 +70,7 @@ impl Rules {
         rules
     }
 
-    pub fn category(&self, name: &str) -> Pattern {
+    pub(crate) fn category(&self, name: &str) -> Pattern {
         Pattern::Category(self.indices[name])
     }
 

@@ -37,7 +37,7 @@ pub fn any_of<T: Clone>(all: &[T], random: &mut Seed) -> Option<T> {
 
 impl World<'_> {
     /// A literal that some action may bring about.
-    pub fn random_goal(&self, random: &mut Seed) -> Option<Condition> {
+    pub(crate) fn random_goal(&self, random: &mut Seed) -> Option<Condition> {
         let domain = &self.vocabulary.domain;
         let predicate = any_of(&Vec::from_iter(&domain.predicates), random)?;
         let is_set = random.below(4) > 0;
@@ -47,7 +47,7 @@ impl World<'_> {
             .then(|| if is_set { atom } else { Condition::Not(Box::new(atom)) })
     }
 
-    pub fn random_terms(&self, params: &[TypedName], random: &mut Seed) -> Option<Vec<Term>> {
+    pub(crate) fn random_terms(&self, params: &[TypedName], random: &mut Seed) -> Option<Vec<Term>> {
         let value = |param| {
             any_of(&Vec::from_iter(self.vocabulary.values(param).cloned()), random).map(Term::Constant)
         };

@@ -13,6 +13,7 @@ use lamma_pddl::ast::Condition;
 use super::acts::Act;
 use super::group::Group;
 use super::tree::{Cost, Node};
+use crate::Note;
 use crate::world::forbidden::Forbidden;
 
 /// What has been said before a clause.
@@ -82,7 +83,7 @@ pub struct Effects {
     pub idle: Vec<Name>,
     /// The objects for which any other of their kind would do.
     pub arbitrary: Vec<Name>,
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
     /// Why the user has to confirm it.
     pub doubts: Vec<String>,
     pub referents: Vec<Group>,
@@ -91,7 +92,7 @@ pub struct Effects {
 }
 
 impl Effects {
-    pub fn absorb(&mut self, other: Effects, stage: usize) {
+    pub(crate) fn absorb(&mut self, other: Effects, stage: usize) {
         self.goals.extend(other.goals.into_iter().map(|goal| Goal { stage: goal.stage + stage, ..goal }));
         self.forbidden.extend(other.forbidden);
         self.invariants.extend(other.invariants);
@@ -115,7 +116,7 @@ impl Effects {
                 == (&other.forbidden, &other.invariants, &other.idle)
     }
 
-    pub fn next_stage(&self) -> usize {
+    pub(crate) fn next_stage(&self) -> usize {
         self.goals.iter().map(|goal| goal.stage + 1).max().unwrap_or(0)
     }
 }

@@ -6,12 +6,12 @@ use crate::world::words::Word;
 
 impl Word {
     /// Whether it is in a class of the lexicon.
-    pub fn is_a(&self, class: &str) -> bool {
+    pub(crate) fn is_a(&self, class: &str) -> bool {
         self.senses().entries.iter().any(|entry| entry.class == class)
     }
 
     /// True for synonyms, false for opposites.
-    pub fn agreement(&self, other: &Word) -> Option<bool> {
+    pub(crate) fn agreement(&self, other: &Word) -> Option<bool> {
         let theirs = &other.senses().meanings;
         let agrees = |(meaning, sign): &(String, bool)| {
             theirs.iter().find(|(own, _)| own == meaning).map(|(_, own)| own == sign)
@@ -20,35 +20,35 @@ impl Word {
     }
 
     /// The measures that it speaks of, by their lines.
-    pub fn measures(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn measures(&self) -> impl Iterator<Item = usize> {
         self.senses().entries.iter().filter(|entry| entry.class == "measure").map(|entry| entry.line)
     }
 
     /// The measures of which it is a noun.
-    pub fn measures_named(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn measures_named(&self) -> impl Iterator<Item = usize> {
         let all = self.senses().entries.iter();
         all.filter(|entry| entry.class == "measure" && entry.part == 0).map(|entry| entry.line)
     }
 
     /// True if it asks for more of something, false for less.
-    pub fn direction(&self) -> Option<bool> {
+    pub(crate) fn direction(&self) -> Option<bool> {
         let mut all = self.senses().entries.iter();
         all.find(|entry| entry.class == "measure" && entry.part > 0).map(|entry| entry.part == 1)
     }
 
     /// Whether it is a comparative or a superlative.
-    pub fn is_degree(&self) -> bool {
+    pub(crate) fn is_degree(&self) -> bool {
         let is_inflected = self.text.ends_with("er") || self.text.ends_with("st") || self.is("more less");
         is_inflected && self.direction().is_some() && !self.is("water boost")
     }
 
     /// Its place among the ordinals, from 0.
-    pub fn rank(&self) -> Option<usize> {
+    pub(crate) fn rank(&self) -> Option<usize> {
         lines("ordinal").flat_map(str::split_whitespace).position(|ordinal| ordinal == self.text)
     }
 
     /// Its scale and its size on that, if it is a unit that converts.
-    pub fn size(&self) -> Option<(usize, f64)> {
+    pub(crate) fn size(&self) -> Option<(usize, f64)> {
         let entry = self.senses().entries.iter().find(|entry| entry.class == "scale")?;
         let mut rest = lines("scale").nth(entry.line)?.split(' ').skip_while(|unit| stem(unit) != self.stem);
         Some((entry.line, rest.nth(1)?.parse().ok()?))

@@ -69,7 +69,7 @@ pub fn untyped(goal: &mut Condition) {
                 }
                 *variable = TypedName::new(variable.name.clone(), "object");
             }
-            **body = lamma_pddl::internal::all(parts);
+            **body = lamma_pddl::all(parts);
         }
         _ => {}
     }

@@ -17,7 +17,7 @@ static GENERAL: LazyLock<BTreeSet<&str>> =
 static STEMS: LazyLock<BTreeSet<String>> = LazyLock::new(|| GENERAL.iter().map(|word| stem(word)).collect());
 
 impl World<'_> {
-    pub fn is_unknown(&self, word: &Word) -> bool {
+    pub(crate) fn is_unknown(&self, word: &Word) -> bool {
         let alone = std::slice::from_ref(word);
         let tables = [&self.names.own, &self.names.kinds, &self.names.labels];
         word.text.chars().all(char::is_alphabetic)
@@ -28,7 +28,7 @@ impl World<'_> {
     }
 
     /// The words of a predicate or an action that an unknown word runs together: "deice".
-    pub fn compound(&self, word: &Word) -> Option<&[Word]> {
+    pub(crate) fn compound(&self, word: &Word) -> Option<&[Word]> {
         let is_it = |own: &&[Word]| {
             own.len() > 1 && stem(&String::from_iter(own.iter().map(|it| it.text.as_str()))) == word.stem
         };
@@ -40,7 +40,7 @@ impl World<'_> {
     }
 
     /// The one word that an unknown word is a slip for. Before a number it is likely to be a name.
-    pub fn correction(&self, word: &Word, is_before_number: bool) -> Option<String> {
+    pub(crate) fn correction(&self, word: &Word, is_before_number: bool) -> Option<String> {
         // People talk freely in the household, so an unknown word is rarely a slip.
         if word.text.len() > LONGEST || self.vocabulary.is_household() || !self.is_unknown(word) {
             return None;

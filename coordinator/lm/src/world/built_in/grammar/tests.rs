@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use lamma_domains::seed::Seed;
 use lamma_pddl::ast::{Comparison, Condition, Decimal, FunctionTerm, GroundAtom, Init, NumericExpr, Term};
-use lamma_pddl::internal::Objects;
-use lamma_pddl::{Name, Source, parse_domain, parse_problem};
+use lamma_pddl::{Name, Objects, Source, parse_domain, parse_problem};
 use lamma_tiers::{Tier, in_both_tiers};
 
 use super::chart::{Chart, Edge, Input};

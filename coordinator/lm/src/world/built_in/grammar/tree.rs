@@ -41,16 +41,16 @@ pub fn extended(key: u64, node: &Node) -> u64 {
 }
 
 impl Node {
-    pub fn branch(label: &'static str, span: Range<usize>, children: Vec<Rc<Node>>) -> Self {
+    pub(crate) fn branch(label: &'static str, span: Range<usize>, children: Vec<Rc<Node>>) -> Self {
         let key = children.iter().fold(key_of(label), |key, child| extended(key, child));
         Node { label, span, children, key, ..Node::default() }
     }
 
-    pub fn mark(label: &'static str) -> Rc<Self> {
+    pub(crate) fn mark(label: &'static str) -> Rc<Self> {
         Rc::new(Node::branch(label, 0..0, Vec::new()))
     }
 
-    pub fn leaf(label: &'static str, span: Range<usize>, word: Word, objects: Rc<[Name]>) -> Rc<Self> {
+    pub(crate) fn leaf(label: &'static str, span: Range<usize>, word: Word, objects: Rc<[Name]>) -> Rc<Self> {
         // Keys order the readings that tie, so they must not change with the way in which a `Name` is hashed.
         let first = objects.first().map(|name| name.as_str().to_ascii_lowercase());
         let key = key_of((label, &span, &word.text, first, objects.len()));
@@ -61,7 +61,7 @@ impl Node {
         self.children.iter().filter(move |child| child.label == label)
     }
 
-    pub fn get(&self, label: &str) -> Option<&Rc<Node>> {
+    pub(crate) fn get(&self, label: &str) -> Option<&Rc<Node>> {
         self.children.iter().find(|child| child.label == label)
     }
 
@@ -75,26 +75,26 @@ impl Node {
     }
 
     /// Whether it has an odd number of negations.
-    pub fn is_negated(&self) -> bool {
+    pub(crate) fn is_negated(&self) -> bool {
         self.all("not").count() % 2 == 1
     }
 
-    pub fn words(&self) -> impl Iterator<Item = &Word> {
+    pub(crate) fn words(&self) -> impl Iterator<Item = &Word> {
         self.all("word").filter_map(|child| child.word.as_ref())
     }
 
-    pub fn numbers(&self) -> impl Iterator<Item = f64> {
+    pub(crate) fn numbers(&self) -> impl Iterator<Item = f64> {
         self.all("number").filter_map(|child| child.word.as_ref()?.value())
     }
 
     /// The length of its unit of time, if that is one of the wall clock.
-    pub fn seconds_per_unit(&self) -> Option<f64> {
+    pub(crate) fn seconds_per_unit(&self) -> Option<f64> {
         let units = [("seconds", 1.0), ("minutes", 60.0), ("hours", 3600.0)];
         units.into_iter().find(|(mark, _)| self.has(mark)).map(|(_, seconds)| seconds)
     }
 
     /// One node for each `each` among the children, with what they share: "seal and label keg 2" is two clauses.
-    pub fn conjuncts(self: &Rc<Self>) -> Vec<Rc<Node>> {
+    pub(crate) fn conjuncts(self: &Rc<Self>) -> Vec<Rc<Node>> {
         if !self.has("each") {
             return vec![self.clone()];
         }

@@ -23,7 +23,7 @@ fn is_remnant(name: &str, of: &str) -> bool {
 impl World<'_> {
     /// The non-ASCII aliases by which objects are shown: one that the steps' text uses, or else the one from
     /// which the PDDL name was made.
-    pub fn own_names(&self, steps: &[Step]) -> BTreeMap<Name, String> {
+    pub(crate) fn own_names(&self, steps: &[Step]) -> BTreeMap<Name, String> {
         let mut texts = Vec::from_iter(steps.iter().map(|step| step.text.to_lowercase()));
         texts.dedup();
         let mut found = BTreeMap::new();
@@ -52,7 +52,7 @@ impl World<'_> {
     }
 
     /// The trees for a move of any of several robots, or to any of several places.
-    pub fn choice_trees(&self, goal: &Condition) -> Option<[Vec<Rc<Node>>; 2]> {
+    pub(crate) fn choice_trees(&self, goal: &Condition) -> Option<[Vec<Rc<Node>>; 2]> {
         let (variables, body) = match goal {
             Condition::Exists(variables, body) => (&variables[..], body.as_ref()),
             Condition::Or(_) => (&[][..], goal),

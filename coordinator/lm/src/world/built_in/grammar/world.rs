@@ -104,17 +104,17 @@ impl<'a> World<'a> {
         }
     }
 
-    pub fn words_of(&self, name: &Name) -> &[Word] {
+    pub(crate) fn words_of(&self, name: &Name) -> &[Word] {
         self.spelt.get(name).map_or(&[], |[own, _]| own)
     }
 
     /// The words of a name and of its comment.
-    pub fn description(&self, name: &Name) -> Vec<&Word> {
+    pub(crate) fn description(&self, name: &Name) -> Vec<&Word> {
         self.spelt.get(name).into_iter().flatten().flatten().collect()
     }
 
     /// Whether a word is of a predicate, a function or an action, or akin to one.
-    pub fn is_term(&self, word: &Word) -> bool {
+    pub(crate) fn is_term(&self, word: &Word) -> bool {
         let is_small = ["function", "boundary", "particle", "negation"].iter().any(|class| word.is_a(class));
         let measures = || {
             word.measures().any(|line| self.terms.iter().any(|it| it.measures_named().any(|own| own == line)))
@@ -126,7 +126,7 @@ impl<'a> World<'a> {
     }
 
     /// Whether a word can have a part in the meaning of a clause.
-    pub fn is_word(&self, word: &Word) -> bool {
+    pub(crate) fn is_word(&self, word: &Word) -> bool {
         let is_small =
             ["function", "boundary", "particle", "loaded", "manner"].iter().any(|class| word.is_a(class));
         let measures = !self.vocabulary.domain.functions.is_empty() && word.measures().next().is_some();
@@ -138,7 +138,7 @@ impl<'a> World<'a> {
     }
 
     /// Whether a word says what some objects are for good, as "porcelain" does.
-    pub fn is_sort(&self, word: &Word) -> bool {
+    pub(crate) fn is_sort(&self, word: &Word) -> bool {
         let is_its =
             |frame: &&Frame| frame.params.len() == 1 && frame.keys.iter().any(|key| key.stem == word.stem);
         self.frames
@@ -148,12 +148,12 @@ impl<'a> World<'a> {
     }
 
     /// Whether a word asks for a change of its own in this world.
-    pub fn is_own_verb(&self, word: &Word) -> bool {
+    pub(crate) fn is_own_verb(&self, word: &Word) -> bool {
         self.verbs.iter().any(|verb| verb.agreement(word).is_some())
     }
 
     /// Whether it is a form of any verb that can be understood here.
-    pub fn is_verb(&self, word: &Word) -> bool {
+    pub(crate) fn is_verb(&self, word: &Word) -> bool {
         let has_numbers = !self.vocabulary.domain.functions.is_empty();
         let is_phrasal = || {
             items("phrasal").any(|item| item[0].get(..1) == word.stem.get(..1) && stem(item[0]) == word.stem)
@@ -167,7 +167,7 @@ impl<'a> World<'a> {
                 || is_phrasal())
     }
 
-    pub fn is_robot(&self, object: &Name) -> bool {
+    pub(crate) fn is_robot(&self, object: &Name) -> bool {
         self.vocabulary.robots.contains(object)
     }
 
@@ -180,7 +180,7 @@ impl<'a> World<'a> {
     }
 
     /// Every way to give the objects to parameters of their types.
-    pub fn placings(&self, params: &[TypedName], objects: &[&Name]) -> Vec<Vec<usize>> {
+    pub(crate) fn placings(&self, params: &[TypedName], objects: &[&Name]) -> Vec<Vec<usize>> {
         let Some((last, earlier)) = objects.split_last() else { return vec![Vec::new()] };
         let extend = |taken: Vec<usize>| {
             let free = (0..params.len())
@@ -190,17 +190,17 @@ impl<'a> World<'a> {
         self.placings(params, earlier).into_iter().flat_map(extend).collect()
     }
 
-    pub fn holds(&self, condition: &Condition) -> bool {
+    pub(crate) fn holds(&self, condition: &Condition) -> bool {
         self.vocabulary.state(self.facts).holds(condition)
     }
 
-    pub fn facts_of(&self, predicate: &Name) -> impl Iterator<Item = &'a GroundAtom> + use<'a> {
+    pub(crate) fn facts_of(&self, predicate: &Name) -> impl Iterator<Item = &'a GroundAtom> + use<'a> {
         let first = GroundAtom { predicate: predicate.clone(), args: Vec::new() };
         self.facts.range(first.clone()..).take_while(move |fact| fact.predicate == first.predicate)
     }
 
     /// What an object is in, at or held by, the nearest first.
-    pub fn containers(&self, object: &Name) -> Vec<&Name> {
+    pub(crate) fn containers(&self, object: &Name) -> Vec<&Name> {
         const DEEPEST: usize = 8;
         let direct = self.containers.get_or_init(|| self.direct_containers());
         let mut found = Vec::from_iter(direct.get(object).into_iter().flatten());
@@ -213,7 +213,7 @@ impl<'a> World<'a> {
     }
 
     /// The objects with which an object shares a fact of two arguments.
-    pub fn related(&self, object: &Name) -> Vec<&Name> {
+    pub(crate) fn related(&self, object: &Name) -> Vec<&Name> {
         let relatives = self.relatives.get_or_init(|| {
             let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
             for fact in self.facts {

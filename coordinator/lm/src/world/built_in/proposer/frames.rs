@@ -23,7 +23,7 @@ pub struct Frame {
 
 impl Frame {
     /// Whether it has a part for which its kind of command has no place.
-    pub fn has_spare_part(&self) -> bool {
+    pub(crate) fn has_spare_part(&self) -> bool {
         match (&self.goto, &self.destination) {
             (Some(_), _) => self.except.is_some(),
             (None, Some(_)) => !self.verb.is_empty(),

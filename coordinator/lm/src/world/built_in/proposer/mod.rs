@@ -9,6 +9,7 @@ mod names;
 mod rewrite;
 mod tagger;
 
+use crate::Note;
 use crate::world::words::words;
 use crate::world::{Meaning, WorldRequest};
 use names::Names;
@@ -31,7 +32,7 @@ pub struct Proposal {
 }
 
 impl Proposal {
-    pub fn may_be_assumed(&self) -> bool {
+    pub(crate) fn may_be_assumed(&self) -> bool {
         self.cost <= ASSUMABLE
     }
 }
@@ -62,9 +63,10 @@ pub fn propose(request: &WorldRequest<'_>, read: &dyn Fn(&str) -> Option<Meaning
         }
         if let Some(mut meaning) = read(&sentence.text) {
             let holds = meaning.steps.iter().all(|step| state.holds(&step.goal));
-            meaning
-                .assumptions
-                .push(format!("the trained model interpreted the instruction as \"{}\"", sentence.text));
+            meaning.assumptions.push(Note::remark(format!(
+                "the trained model interpreted the instruction as \"{}\"",
+                sentence.text
+            )));
             proposals
                 .push(Proposal { meaning, cost: sentence.cost + if holds { HOLDS_ALREADY } else { 0.0 } });
         }

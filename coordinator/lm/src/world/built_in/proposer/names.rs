@@ -169,7 +169,7 @@ impl<'a> Names<'a> {
     }
 
     /// What the world uses a word for. A single letter may stand for a name that it begins.
-    pub fn marks(&self, word: &Word) -> usize {
+    pub(crate) fn marks(&self, word: &Word) -> usize {
         match self.by_stem.get(&word.stem) {
             Some(&at) => self.words[at].1,
             None if word.text.len() == 1 && !word.is("a i") => {
@@ -280,12 +280,12 @@ impl<'a> Names<'a> {
         facts.filter_map(|fact| fact.args.first()).collect()
     }
 
-    pub fn kind_of(&self, name: &Name) -> usize {
+    pub(crate) fn kind_of(&self, name: &Name) -> usize {
         self.objects.iter().find(|object| object.name == name).map_or(0, |object| object.kind)
     }
 
     /// The actions on an object that a verb may mean, the likeliest first.
-    pub fn actions(&self, verb: &[Word], object: Option<&Name>) -> Vec<Candidate<'a>> {
+    pub(crate) fn actions(&self, verb: &[Word], object: Option<&Name>) -> Vec<Candidate<'a>> {
         let vocabulary = self.request.vocabulary;
         let said = Said(verb.iter().map(|word| self.likeness(word)).collect());
         let takes = |name: &Name| {

@@ -107,7 +107,7 @@ impl Tagger {
     }
 
     /// A proposal for a part of a long text would pass the rest over.
-    pub fn can_read(&self, said: &[Word]) -> bool {
+    pub(crate) fn can_read(&self, said: &[Word]) -> bool {
         (1..=MOST_TOKENS).contains(&said.len())
             && said.iter().map(|word| self.ids(word).len()).sum::<usize>() <= MOST_TOKENS
     }
@@ -129,7 +129,7 @@ impl Tagger {
     }
 
     /// The likeliest tagging, and those that differ from it in one span or in the order.
-    pub fn taggings(&self, said: &[Word], marks_of: &dyn Fn(&Word) -> usize) -> Vec<Tagging> {
+    pub(crate) fn taggings(&self, said: &[Word], marks_of: &dyn Fn(&Word) -> usize) -> Vec<Tagging> {
         let mut ids = self.encoder.vocabulary.framed(&[]);
         let end = ids.split_off(1);
         let mut marks = vec![0];

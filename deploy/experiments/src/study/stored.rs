@@ -1,0 +1,10 @@
+//! What the studies of earlier releases lack, and how each gap is read.
+//!
+//! | Up to | Missing | Read as |
+//! |---|---|---|
+//! | 0.1.6 | the provenance, deviations and further measures of a run; the lock file; the hash of the inputs | [`FIRST_VERSION`]; `cut_short` alone; none |
+//! | 0.1.7 | `steps_continue`; the variants of a case | false; all runs have met the case's own faults |
+//! | 0.1.8 | `sequences_step_faults`; the size of the map | false; unknown |
+
+/// The only release whose runs have no provenance.
+pub const FIRST_VERSION: &str = "0.1.6";
