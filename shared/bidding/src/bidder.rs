@@ -154,8 +154,7 @@ pub(crate) fn under(terms: &Terms, domain: &Domain, problem: &mut Problem) -> Do
                 Effect::And(action.effect.conjuncts().into_iter().chain(added).cloned().collect());
         }
     }
-    // A call with an outline shows only the objects that matter, and the coordinator replays its bid.
-    if !terms.outline.without.is_empty() {
+    if terms.outline.is_excerpt {
         keep_guards_of(&mut domain, &mentioned_in(problem));
     }
     let declared = |name: &Name, arity: usize| {

@@ -18,6 +18,8 @@ pub struct Outline {
     pub without: Vec<Name>,
     /// The ways between the places of the call.
     pub ways: Vec<Way>,
+    /// Whether the call shows only the objects that matter, so that the conditions for the others can be dropped.
+    pub is_excerpt: bool,
 }
 
 /// A robot's best way from one place to another.

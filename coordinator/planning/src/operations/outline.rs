@@ -9,7 +9,8 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lamma_bidding::{Outline, Way, keep_guards_of};
+use lamma_bidding::schema::{conjuncts, named_objects};
+use lamma_bidding::{Outline, Way, guard_of, keep_guards_of};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, TypedName};
 use lamma_planner::Literal;
@@ -75,6 +76,8 @@ pub(super) struct Index<'a> {
     has_carrying: bool,
     /// The objects that the domain names, and that every excerpt shows.
     named: BTreeSet<Name>,
+    /// By object: those that the conditions for it alone name, such as the object of an earlier job.
+    guarding: BTreeMap<&'a Name, Vec<Name>>,
 }
 
 impl<'a> Index<'a> {
@@ -93,9 +96,15 @@ impl<'a> Index<'a> {
             landmarks: BTreeMap::new(),
             search: RefCell::default(),
             named: always_shown(analysis),
+            guarding: BTreeMap::new(),
             unplaced: Vec::new(),
             has_carrying: moved.into_iter().any(|to| map.roles.positions.contains_key(&to.predicate)),
         };
+        for condition in world.domain.actions.iter().flat_map(|action| conjuncts(&action.precondition)) {
+            if let Some((_, object)) = guard_of(condition) {
+                index.guarding.entry(object).or_default().extend(named_objects(condition));
+            }
+        }
         for place in map.all_places() {
             if let Some(object) = map.objects(place).next() {
                 index.places.entry(object).or_default().push(place);
@@ -256,6 +265,8 @@ impl<'a> Index<'a> {
         }
         let places = view.places_for(goal.lot.objects.iter());
         view.shown.extend(goal.given.iter().flat_map(|literal| &literal.atom.args));
+        // An earlier job that is done is no longer among the given facts.
+        view.shown.extend(goal.lot.objects.iter().filter_map(|object| self.guarding.get(object)).flatten());
         let mut ways = Vec::new();
         let mut origins_of_ways = Vec::new();
         let mut targets = Vec::new();
@@ -300,7 +311,8 @@ impl<'a> Index<'a> {
             goal: with_loads_put_down(goal, arrivals.values().flatten()),
             metric: None,
         };
-        Excerpt { problem, outline: Outline { without: analysis.omitted.clone(), ways }, effects, targets }
+        let outline = Outline { without: analysis.omitted.clone(), ways, is_excerpt: true };
+        Excerpt { problem, outline, effects, targets }
     }
 
     /// The ways to a place, each with its origin.
@@ -331,7 +343,7 @@ impl<'a> Index<'a> {
 }
 
 /// The objects that the domain names. In a project, constants are left out that only the conditions for single jobs name:
-/// there may be thousands, and a job's own are among its given facts.
+/// there may be thousands, and each job is shown its own.
 fn always_shown(analysis: &Analysis<'_>) -> BTreeSet<Name> {
     let (model, mut named) = (analysis.model, analysis.model.named.clone());
     if analysis.is_project {
