@@ -59,6 +59,9 @@ pub enum Undispatchable {
     /// The dispatcher tries a job's steps without the moves between them, so the load would stay behind.
     #[error("the actions that move a robot also change the position of its load")]
     MovingLoads,
+    /// A roadmap would take each such robot for a fixed place, next to all others.
+    #[error("robots ride on other robots")]
+    Rides,
 }
 
 pub(super) async fn collect(
@@ -87,6 +90,8 @@ async fn bid_for(
     let survey = survey.unwrap_or_else(|| Arc::new(analysis.survey(request)));
     if analysis.moves_take_loads() {
         return Err(Undispatchable::MovingLoads);
+    } else if analysis.has_moving_places() {
+        return Err(Undispatchable::Rides);
     }
     let unplanned = (0..lots.len()).filter(|&lot| !plans.contains_key(&missions[lots[lot].subgoal]));
     let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(unplanned));

@@ -366,6 +366,12 @@ impl<'a> Analysis<'a> {
         !self.places.contains(object) && self.model.member(object).is_none()
     }
 
+    /// Whether a robot that moves is also a place for other robots, as a truck is. Lifts are known as vehicles instead.
+    pub(crate) fn has_moving_places(&self) -> bool {
+        let is_place = |robot| self.places.contains(self.name(robot)) && self.map.is_mobile(robot);
+        self.map.vehicles.is_empty() && self.all_robots().any(is_place)
+    }
+
     /// The member that an object is, or belongs to.
     pub(crate) fn owner(&self, object: &Name) -> Option<usize> {
         self.model.member(object).or_else(|| self.owners.get(object).copied())

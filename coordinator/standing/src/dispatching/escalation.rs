@@ -143,8 +143,9 @@ impl Dispatching {
         let refused = core.view().refusals().into_iter().filter(|(_, refusal)| needs_planner(refusal));
         let owners = refused.flat_map(|(agent, refusal)| progress.owners(closed, agent, refusal.step));
         for key in Vec::from_iter(owners) {
-            let has_jobs =
-                |it: &Mission| !matches!(it.escalation.approach, Approach::WholePlan | Approach::Round);
+            let has_jobs = |it: &Mission| {
+                it.escalation.approach != Approach::WholePlan && !it.escalation.approach.needs_round()
+            };
             if missions.is(key, |mission| mission.competes() && has_jobs(mission)) {
                 self.renew_bids(key);
                 missions.drop_plan(key);
@@ -163,6 +164,9 @@ impl Dispatching {
     ) -> bool {
         if !self.has_news {
             return true;
+        }
+        if self.plan_together(core, epochs, missions) {
+            return !epochs.request(core, Cause::Admission);
         }
         let is_alone = missions.active_count() == 1;
         if !is_alone && epochs.allows(core, Cause::Admission) && self.end_scheduled_plans(missions) {
@@ -219,7 +223,8 @@ impl Dispatching {
     fn request_plans(&self, core: &ServiceView, missions: &mut Missions, is_alone: bool) {
         // Until the first survey it is not known whether the world can be dispatched.
         let unplanned = self.without_jobs(missions).filter(|it| {
-            let needs_plan = !matches!(it.escalation.approach, Approach::Bids | Approach::Round);
+            let needs_plan =
+                it.escalation.approach != Approach::Bids && !it.escalation.approach.needs_round();
             needs_plan && it.prepared().is_none() && self.plan.is_some()
         });
         let has_got_company =

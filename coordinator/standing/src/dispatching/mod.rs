@@ -18,6 +18,7 @@ mod invariants;
 mod jobs;
 mod review;
 mod situation;
+mod together;
 mod whole_plans;
 
 use std::collections::BTreeSet;
@@ -37,7 +38,6 @@ use super::lifecycle::outages::culprits;
 use super::lifecycle::stays::arriving_robots;
 use super::lifecycle::tidying::book;
 use super::missions::admission::independent;
-use super::missions::escalation::Approach;
 use super::missions::{Chore, Event, Key, Mission, Missions, Phase};
 use super::outbox::Outbox;
 use super::overload::Overload;
@@ -156,7 +156,7 @@ impl Dispatching {
         }
         // A chore gets its round when no mission needs the team.
         let is_idle = missions.active_count() == 0;
-        let mut waiting = missions.unusual_with_chores(|it| it.escalation.approach == Approach::Round);
+        let mut waiting = missions.unusual_with_chores(|it| it.escalation.approach.needs_round());
         let mission = waiting.find(|it| it.phase().is_admissible() && it.is_chore() == is_idle)?;
         Some(format!("{} needs a plan for the whole team", mission.id()))
     }

@@ -88,6 +88,8 @@ pub struct Round {
     /// What the plan puts back, if any of its missions tidies.
     pub restore: Option<Restore>,
     pub time_limit_ms: u64,
+    /// Whether the plan gets the effort and the improvers of a single run.
+    pub is_improved: bool,
 }
 
 /// What became of the last plan.
@@ -180,6 +182,11 @@ impl Service {
         }
         request.bans.extend(round.avoided);
         request.restore = round.restore;
+        if round.is_improved {
+            request.effort = core.options.effort;
+            let may_improve = core.options.improve && core.fleet.view.unknown().is_empty();
+            request.improvement = may_improve.then(|| core.config.makespan.clone());
+        }
         if core.is_written() {
             core.plan_for_team();
         } else {

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use super::lookahead::takers;
 use crate::context::Context;
 use crate::missions::admission::{Admission, Room, admit};
+use crate::missions::escalation::Approach;
 use crate::missions::{Chore, Event, Key, Mission, Missions, Reason};
 use crate::progress::Progress;
 
@@ -13,9 +14,19 @@ use crate::progress::Progress;
 /// but make planning slower.
 const RUNNING_PER_ROBOT: usize = 2;
 const MIN_RUNNING: usize = 4;
+/// The limit for missions that are planned together, as in a single run.
+const MOST_TOGETHER: usize = 500;
+
+/// Whether the round is one for missions that the dispatcher cannot take.
+pub(super) fn plans_together(missions: &Missions) -> bool {
+    missions.has_unusual(|it| it.escalation.approach == Approach::Together && it.is_active())
+}
 
 pub(super) fn room(cx: &Context, missions: &Missions) -> Room {
     let capacity = (RUNNING_PER_ROBOT * cx.core.team().robot_count()).max(MIN_RUNNING);
+    if plans_together(missions) {
+        return Room { capacity: capacity.max(MOST_TOGETHER), free_robots: usize::MAX };
+    }
     // Without any robot, missions are admitted all the same, so that the round reports them as blocked.
     if !cx.core.view().status().has_executors || cx.core.roster().available().is_empty() {
         return Room { capacity, free_robots: usize::MAX };

@@ -36,7 +36,7 @@ use crate::missions::{Chore, Event, Key, Mission, Missions, Reason, Verdict};
 use crate::progress::Progress;
 use crate::unavailable::{Closures, Unavailable};
 use crate::vocabulary::Vocabulary;
-use applicants::{admission, room, waiting_chore};
+use applicants::{admission, plans_together, room, waiting_chore};
 use lookahead::{release_waiting, takers};
 use standstill::Standstill;
 use steps::{judge_deadlines, steps_of};
@@ -228,7 +228,10 @@ impl Rounds {
     /// The robots to which the unbound missions are offered first, if there is one for each part of their goals. Those
     /// that are slow or have an idle job are among them only if they are needed.
     fn first_choice(&self, cx: &Context, missions: &Missions) -> Option<Vec<AgentId>> {
-        if self.offer == Offer::AllRobots || !cx.core.view().status().has_executors {
+        if self.offer == Offer::AllRobots
+            || !cx.core.view().status().has_executors
+            || plans_together(missions)
+        {
             return None;
         }
         let needed: usize =
@@ -294,6 +297,7 @@ impl Rounds {
             avoided,
             restore,
             time_limit_ms,
+            is_improved: plans_together(missions),
         });
         cx.progress.lineup = lineup;
     }
@@ -342,9 +346,10 @@ impl Rounds {
     pub(crate) fn enforce_budget(&mut self, cx: &mut Context, missions: &mut Missions) {
         let overruns =
             missions.open().filter(|it| it.is_running()).map(|it| it.history.retry.overruns()).max();
-        if cx.now()
-            < self.began.after_us(overruns.unwrap_or_default().budget_us(BUDGET_FACTOR * self.took_us))
-        {
+        // Missions that are planned together would take longer one by one.
+        let least_us =
+            if plans_together(missions) { 1_000 * SHARED_PLANNING_MS } else { BUDGET_FACTOR * self.took_us };
+        if cx.now() < self.began.after_us(overruns.unwrap_or_default().budget_us(least_us)) {
             return;
         }
         // A round with the user's own method is not ended: a plan beside the others would be made by the built-in
@@ -369,6 +374,7 @@ impl Rounds {
         {
             // It has a plan by itself, so the trouble lies in the combination.
             Some((key, true)) if !others.is_empty() => try_later(cx, missions, key, others, why),
+            Some((key, _)) if leave_rounds(missions, key) => {}
             Some((key, _)) => {
                 missions.edit(key, |mission| mission.history.retry.note_overrun());
                 request_plan(&cx.core, missions, key);
@@ -525,6 +531,7 @@ impl Rounds {
     fn no_plan(&mut self, cx: &Context, missions: &mut Missions, kind: OutcomeKind, why: String) {
         let (suspects, others) = self.take_suspects(missions);
         match Vec::from_iter(suspects.iter().copied())[..] {
+            [key] if leave_rounds(missions, key) => {}
             [key] if others.is_empty() => {
                 let verdict = Verdict {
                     generation: self.generation,
@@ -541,6 +548,18 @@ impl Rounds {
             }
         }
     }
+}
+
+/// Gives a mission back to the dispatcher that was to be planned together with others, and is to blame for a round without
+/// a plan. The dispatcher has further planners, and can wait for robots to recharge. Says whether it was such a one.
+fn leave_rounds(missions: &mut Missions, key: Key) -> bool {
+    let is_together = missions.is(key, |mission| mission.escalation.approach == Approach::Together);
+    if is_together {
+        missions.note(key, |mission| mission.history.retry.note_failure_together());
+        missions.set_approach(key, Approach::Bids);
+        missions.apply(key, Event::Suspected(None));
+    }
+    is_together
 }
 
 /// Has a mission checked by itself, and then planned again once the missions `behind` which it waits have ended.
