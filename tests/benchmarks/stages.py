@@ -21,7 +21,7 @@ import tables
 from comparison import verdict
 from markdown import number, tables_in
 
-ALLOCATORS = ["scheduler", "crews", "insertion", "sequential", "joint"]
+ALLOCATORS = ["scheduler", "insertion", "sequential", "joint"]
 # These work on the grounded task, and the allocator `joint` calls on them itself.
 GROUNDED = ["joint-search", "sat-windows", "sat-shortest", "relocation"]
 IMPROVERS = ["grounding", *GROUNDED, "reinsertion", "local-search"]

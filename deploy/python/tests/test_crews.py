@@ -99,10 +99,10 @@ def write(actions: str) -> None:
 
 class Crews(Planned):
     def test_both_forms_get_the_shortest_plan_and_carry_it_out(self) -> None:
-        for actions, allocator in ((JOINT, "scheduler"), (ROSTER, "crews")):
+        for actions in (JOINT, ROSTER):
             write(actions)
             plan = self.plan("solve", "--plan-file=team.plan")
-            self.assertEqual((plan["allocator"], plan["origin"]), (allocator, "joint"))
+            self.assertEqual((plan["allocator"], plan["origin"]), ("scheduler", "joint"))
             self.assertAlmostEqual(plan["makespan"], SHORTEST, delta=0.1)
             self.assertEqual(lamma("validate", "domain.pddl", "problem.pddl", "team.plan").returncode, 0)
             self.assertAlmostEqual(self.plan("run")["makespan"], SHORTEST, delta=0.1)
@@ -112,13 +112,14 @@ class Crews(Planned):
             with self.subTest(name):
                 write(actions)
                 plan = self.plan("run", "--effort=quick", "--no-improve", "--plan-file=team.plan")
-                self.assertEqual(plan["allocator"], "crews", plan["declined"])
+                self.assertEqual((plan["allocator"], plan["declined"]), ("scheduler", []))
                 self.assertAlmostEqual(plan["makespan"], SHORTEST, delta=0.1)
                 self.assertEqual(lamma("validate", "domain.pddl", "problem.pddl", "team.plan").returncode, 0)
 
     def assert_declined(self, reason: str) -> None:
         done = lamma("solve", "--world=.", "--bus=inproc", "--time-limit=600", "--effort=quick", "--no-improve", "--format=json", "-v")
-        self.assertIn({"allocator": "crews", "reason": reason}, json.loads(done.stdout)["plan"]["declined"])
+        declined = {"allocator": "scheduler", "reason": f"no crew could be formed: {reason}"}
+        self.assertIn(declined, json.loads(done.stdout)["plan"]["declined"])
         self.assertIn(reason, done.stderr)
 
     def test_the_types_of_its_parameters_say_who_can_be_in_a_crew(self) -> None:

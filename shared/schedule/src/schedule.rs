@@ -28,8 +28,7 @@ pub struct Activity {
     pub start: Time,
     /// With the set-up of a vehicle.
     pub duration: Time,
-    /// The activities of other robots that end before it starts. It is empty in the schedule of a project, which is not
-    /// routed through traffic.
+    /// The activities of other robots that end before it starts.
     pub after: Vec<ActivityId>,
 }
 

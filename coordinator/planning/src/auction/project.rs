@@ -15,12 +15,19 @@ pub(super) struct Project<'a> {
     pub tooling: Tooling<'a>,
 }
 
-/// Whether the scheduler's times are those of the plan, and it is free to choose the robots for the least time.
-pub(super) fn is_unrouted(request: &Request, analysis: &Analysis<'_>) -> bool {
-    let map = &analysis.map;
-    let needs_router = map.has_traffic() || map.has_poses() || !map.vehicles.is_empty();
+/// Whether the scheduler is free to choose the robots for the least time, and they need no lift.
+fn suits_a_project(request: &Request, analysis: &Analysis<'_>) -> bool {
     let is_plain = request.allocator.is_none() && request.uncertainty.is_none();
-    !needs_router && is_plain && analysis.model.objective.is_makespan()
+    is_plain && analysis.map.vehicles.is_empty() && analysis.model.objective.is_makespan()
+}
+
+fn needs_router(analysis: &Analysis<'_>) -> bool {
+    analysis.map.has_traffic() || analysis.map.has_poses()
+}
+
+/// Whether the scheduler's times are also those of the plan.
+pub(super) fn is_unrouted(request: &Request, analysis: &Analysis<'_>) -> bool {
+    suits_a_project(request, analysis) && !needs_router(analysis)
 }
 
 /// `None` if the jobs have no order, crew or set-up, or if the world has what the search of a project lacks.
@@ -31,7 +38,7 @@ pub(super) fn project<'a>(
     goals: &[Goal],
 ) -> Option<Project<'a>> {
     let (request, model) = (market.request, market.model);
-    if !is_unrouted(request, analysis) {
+    if !suits_a_project(request, analysis) {
         return None;
     }
     let (state, given) = (analysis.world.state, goals.iter().map(|goal| goal.lot.clone()).collect());
@@ -52,6 +59,10 @@ pub(super) fn project<'a>(
     }
     project.tooling = planned_tooling(analysis, &project.goals);
     let crews = crew_actions(model);
-    let is_coupled = |goal: &Goal| !goal.after.is_empty() || needs_crew(model, &crews, goal);
-    (!project.tooling.actions.is_empty() || project.goals.iter().any(is_coupled)).then_some(project)
+    let has_crews = project.goals.iter().any(|goal| needs_crew(model, &crews, goal));
+    let has_order = project.goals.iter().any(|goal| !goal.after.is_empty());
+    // The router lets a robot wait for the end of another's step, but cannot have two begin together.
+    let is_project =
+        if has_crews { !needs_router(analysis) } else { has_order || !project.tooling.actions.is_empty() };
+    is_project.then_some(project)
 }

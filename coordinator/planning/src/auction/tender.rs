@@ -63,8 +63,6 @@ struct Tender<'a, 'm> {
     bid_records: Vec<BidRecord>,
     /// Jobs that have only bids which the scheduler cannot represent.
     unfit: BTreeMap<JobId, Unfit>,
-    /// A job that several centrally planned ones include.
-    common_predecessor: Option<JobId>,
     /// Jobs that were planned centrally.
     central: BTreeSet<JobId>,
     /// The robots that have been sent a call.
@@ -286,7 +284,6 @@ impl<'a, 'm> Tender<'a, 'm> {
             catalogue,
             bid_records: vec![BidRecord::default(); goals.len()],
             unfit: BTreeMap::new(),
-            common_predecessor: None,
             central: BTreeSet::new(),
             asked: BTreeSet::new(),
             still_works: OnceLock::new(),
@@ -331,9 +328,6 @@ impl<'a, 'm> Tender<'a, 'm> {
         let jobs = self.bid_records.len();
         // The jobs of a standing team belong to different missions, so some say nothing about the others.
         let may_generalise = !self.market.request.is_provisional();
-        if let Some(job) = self.common_predecessor.filter(|_| may_generalise) {
-            return Err(Unfit::CommonPredecessor { goal: self.catalogue.goals[job].text() });
-        }
         let is_hopeless = may_generalise
             && self.unfit.len() >= ENOUGH_UNFIT
             && !JobId::all(jobs).any(|job| self.catalogue.has_recipe(job));
@@ -592,7 +586,6 @@ impl<'a, 'm> Tender<'a, 'm> {
         {
             self.central.insert(job);
             self.enter(job, chain);
-            self.common_predecessor = self.common_predecessor.or(self.catalogue.common_predecessor(job));
         }
     }
 

@@ -131,18 +131,6 @@ impl<'a> Catalogue<'a> {
         })
     }
 
-    /// A job whose goal the steps of two other jobs reach on the way, of which `job` is one.
-    pub(crate) fn common_predecessor(&self, job: JobId) -> Option<JobId> {
-        let changes = &self.recipes[job].first()?.changes;
-        let has = |other: JobId, literal: &Literal| {
-            other != job && self.recipes[other].first().is_some_and(|recipe| recipe.changes.contains(literal))
-        };
-        let is_common = |literal: &&Literal| JobId::all(self.goals.len()).any(|other| has(other, literal));
-        let goals = changes.iter().filter(|literal| self.wanting.contains_key(literal));
-        let mut wanting = goals.filter(is_common).flat_map(|literal| &self.wanting[literal]).copied();
-        wanting.find(|&other| self.included_in[other].is_some())
-    }
-
     /// What some robots are shown of a job.
     pub fn excerpt(&mut self, job: JobId, robots: &[RobotId], is_wide: bool) -> Excerpt {
         let placed: Vec<_> = robots.iter().map(|&robot| (robot, self.analysis.map.starts[robot])).collect();

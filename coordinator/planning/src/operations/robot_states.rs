@@ -83,18 +83,26 @@ pub(crate) fn tolerated_states(analysis: &Analysis<'_>, goals: &[Goal]) -> BTree
     states
 }
 
-/// An action that changes a state of its robot which jobs need and the scheduler does not plan for, such as its tool. The
-/// scheduler then knows only the robots that are in the right state already.
+/// Those of the predicates that an action needs which is no set-up.
+fn needed_by_work<'a>(
+    analysis: &Analysis<'_>,
+    setups: &[&Action],
+    predicates: &BTreeSet<&'a Name>,
+) -> Vec<&'a Name> {
+    let others =
+        analysis.world.domain.actions.iter().filter(|it| setups.iter().all(|setup| setup.name != it.name));
+    let needed =
+        BTreeSet::from_iter(others.flat_map(|it| atoms(&it.precondition)).map(|atom| &atom.predicate));
+    predicates.iter().copied().filter(|predicate| needed.contains(predicate)).collect()
+}
+
+/// Outside a project: an action that changes a state of its robot which jobs need and nobody plans for, such as its tool.
+/// The scheduler then knows only the robots that are in the right state already.
 pub(crate) fn unplanned_setup(analysis: &Analysis<'_>, goals: &[Goal]) -> Option<Unfit> {
     let (actions, predicates) = setup_actions(analysis, goals);
     let tolerated = tolerated_states(analysis, goals);
-    let others =
-        analysis.world.domain.actions.iter().filter(|it| actions.iter().all(|setup| setup.name != it.name));
-    let needed =
-        BTreeSet::from_iter(others.flat_map(|it| atoms(&it.precondition)).map(|atom| &atom.predicate));
-    let predicate = predicates
-        .into_iter()
-        .find(|predicate| needed.contains(predicate) && !tolerated.contains(*predicate))?;
+    let predicate =
+        needed_by_work(analysis, &actions, &predicates).into_iter().find(|it| !tolerated.contains(*it))?;
     let action = actions.into_iter().find(|action| adds(action, |added| added == predicate))?;
     Some(Unfit::RobotLeftChanged { action: action.name.clone(), predicate: predicate.clone() })
 }
@@ -104,7 +112,7 @@ pub(crate) fn planned_tooling<'a>(analysis: &Analysis<'a>, goals: &[Goal]) -> To
     let (actions, predicates) = setup_actions(analysis, goals);
     let mut restrictions =
         analysis.map.graphs.iter().flat_map(|it| &it.edges).flat_map(|it| &it.restrictions);
-    if unplanned_setup(analysis, goals).is_none()
+    if needed_by_work(analysis, &actions, &predicates).is_empty()
         || restrictions.any(|it| predicates.contains(&it.atom.predicate))
     {
         return Tooling::default();

@@ -125,14 +125,14 @@ fn pause(place: Option<Place>, start: Time) -> Stop {
     }
 }
 
-/// Each robot's stops, with the set-ups that they need in this order. Without traffic, the scheduler plans them.
+/// Each robot's stops, with the set-ups that they need in this order. In a project, the scheduler has planned them.
 pub(super) fn with_setups(
     analysis: &Analysis<'_>,
     goals: &[Goal],
     paths: &mut Paths<'_>,
     mut stops: Vec<Vec<Stop>>,
 ) -> Vec<Vec<Stop>> {
-    if !analysis.map.has_traffic() {
+    if !analysis.map.has_traffic() || analysis.is_project {
         return stops;
     }
     let (actions, predicates) = setup_actions(analysis, goals);

@@ -40,9 +40,9 @@ pub enum Unfit {
     #[error("`{}` changes `{predicate}`, which the scheduler does not recognise as a position on a map or as \
          a robot state that each job restores", written(.action))]
     RobotLeftChanged { action: Name, predicate: Name },
-    /// Each job's steps include those of its predecessors, so a common predecessor would be scheduled twice.
-    #[error("several jobs of different robots all depend on {goal}")]
-    CommonPredecessor { goal: String },
+    /// Robots join a task by steps of their own, and one of these does not fit.
+    #[error("no crew could be formed: {0}")]
+    Crew(String),
     /// Such as several tools at once, in any combination.
     #[error("`{}` gives a robot too many different states", written(.action))]
     TooManySetups { action: Name },

@@ -31,8 +31,6 @@ pub enum PlanningStage {
     GoalAuction,
     /// The general planner behind insertion and reinsertion.
     ForwardSearch,
-    /// The scheduler's way with tasks that need several robots at once.
-    Crews,
     /// Without it, a standing team opens a round for a mission whose plan it would commit whole.
     WholePlans,
     /// The dispatcher's last resort for a robot without a route.
@@ -40,7 +38,7 @@ pub enum PlanningStage {
 }
 
 /// Each stage with its name in results, in the event log and for the switch.
-const NAMES: [(PlanningStage, &str); 21] = [
+const NAMES: [(PlanningStage, &str); 20] = [
     (PlanningStage::Scheduler, "scheduler"),
     (PlanningStage::Insertion, "insertion"),
     (PlanningStage::Sequential, "sequential"),
@@ -59,7 +57,6 @@ const NAMES: [(PlanningStage, &str); 21] = [
     (PlanningStage::Assignment, "assignment"),
     (PlanningStage::GoalAuction, "goal-auction"),
     (PlanningStage::ForwardSearch, "forward-search"),
-    (PlanningStage::Crews, "crews"),
     (PlanningStage::WholePlans, "whole-plans"),
     (PlanningStage::PebbleMotion, "pebble-motion"),
 ];
@@ -109,13 +106,15 @@ pub fn who_planned(allocator: &str, origin: Origin) -> Option<String> {
     let stage = PlanningStage::named(allocator)?;
     let by_robots = stage.planners(Origin::Robots);
     Some(match (stage, origin) {
-        (PlanningStage::Joint | PlanningStage::Crews, _) | (_, Origin::Robots) => by_robots.to_owned(),
+        (PlanningStage::Joint, _) | (_, Origin::Robots) => by_robots.to_owned(),
         // Whether robots had a part in it is not known.
         (PlanningStage::Insertion, _) => {
             "the whole team was planned jointly, partly or entirely by the coordinator".to_owned()
         }
         (_, Origin::Improved) => format!("{by_robots}, and then found a better plan itself"),
-        (_, Origin::Joint) => "robots made bids; the coordinator planned some or all jobs itself".to_owned(),
+        (_, Origin::Joint) => {
+            "the coordinator planned some or all jobs itself, and robots bid for any others".to_owned()
+        }
     })
 }
 

@@ -48,14 +48,8 @@ pub fn missed_scheduler(result: &RunResult) -> Option<String> {
         return None;
     }
     let plan = &result.plan.details;
-    let reason_of = |allocator: &str| {
-        let declined = plan.declined.iter().flatten().find(|declined| declined.allocator == allocator)?;
-        Some(plain(&declined.reason.split_whitespace().collect::<Vec<_>>().join(" ")))
-    };
-    let mut reason = reason_of("scheduler")?;
-    if let Some(crews) = reason_of("crews") {
-        reason = format!("{reason}, and joint tasks could not be scheduled, because {crews}");
-    }
+    let declined = plan.declined.iter().flatten().find(|declined| declined.allocator == "scheduler")?;
+    let reason = plain(&declined.reason.split_whitespace().collect::<Vec<_>>().join(" "));
     Some(match plan.allocator.as_deref()? {
         "scheduler" => format!("note: the scheduler did not plan every job: {reason}"),
         own if own.starts_with("command:") => {

@@ -15,8 +15,10 @@ use crate::schedule::{NoSchedule, Schedule};
 /// The default work for a hundred jobs, in nodes of a pass over the list, and how it grows with the jobs.
 const WORK: f64 = 1.5e8;
 const GROWTH: f64 = 0.85;
+/// It grows no further than this, since a larger timetable is also slower to pass over.
+const MOST_WORK: f64 = 1e9;
 /// A cooling has at most so many rounds for each pair of jobs. A small project gets several coolings instead of a long one.
-const ROUNDS_PER_PAIR: f64 = 20.0;
+const ROUNDS_PER_PAIR: f64 = 40.0;
 const COOLINGS: usize = 4;
 /// The share of the effort that goes into travel and the jobs' ends, and the share of the temperature there.
 const POLISH: f64 = 0.12;
@@ -26,8 +28,8 @@ const WORTHWHILE: f64 = 0.995;
 /// How many times the effort is spent again while jobs are late.
 const PERSISTENCE: usize = 2;
 /// The first and the last temperature, as shares of one seat's part in the objective.
-const HOT: f64 = 0.3;
-const COLD: f64 = 0.02;
+const HOT: f64 = 0.18;
+const COLD: f64 = 0.035;
 /// Rounds between two looks at whether to stop.
 const STOP_INTERVAL: u64 = 16;
 
@@ -188,7 +190,7 @@ impl<'a> Search<'a> {
             }
         };
         Cooling {
-            work: self.effort.factor * WORK * (jobs / 100.0).powf(GROWTH),
+            work: self.effort.factor * (WORK * (jobs / 100.0).powf(GROWTH)).min(MOST_WORK),
             rounds: self.effort.factor * ROUNDS_PER_PAIR * jobs * jobs,
             heat: objective / project.seats.max(1) as f64,
             bound: 0,

@@ -130,12 +130,6 @@ fn allocate_and_improve<'a>(
         exchange.enter(Stage::Combining).await;
         let (plan, unrestored) = polish_and_tidy(&mut market, plan, countdown).await;
         declined.retain(|other| other.allocator != market.allocator);
-        // Crews are tried within the scheduler's turn, and matter only if that has not planned everything.
-        let crews =
-            Vec::from_iter(declined.extract_if(.., |other| other.allocator == PlanningStage::Crews.name()));
-        if market.allocator != Scheduler.name() || market.unscheduled.is_some() {
-            declined.extend(crews);
-        }
         if let Some(unfit) = &market.unscheduled {
             declined.insert(0, Declined::new(Scheduler.name(), unfit.to_string()));
         }
@@ -218,12 +212,13 @@ async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> P
     let task = market.task.clone();
     let prospects = Prospects::new(&task);
     let mut work = Improvement { plan, market, task: &task, grounded: None, prospects, countdown };
-    let is_project = work.market.is_project;
+    // The scheduler does not see the waits in traffic.
+    let prices_waiting = work.market.is_project && !work.market.has_traffic;
     for improver in IMPROVERS {
         let stage = improver.stage();
         // These move one job or step at a time, which seldom beats a search that prices waiting, and takes longer.
         let is_piecemeal = matches!(stage, PlanningStage::Reinsertion | PlanningStage::LocalSearch);
-        if is_project && is_piecemeal && task.request.effort != Effort::Thorough {
+        if prices_waiting && is_piecemeal && task.request.effort != Effort::Thorough {
             continue;
         }
         // The others search for the shortest plan at the robots' usual speeds.
@@ -257,7 +252,6 @@ fn allocate<'s, 'a: 's>(
     declined: &'s mut Vec<Declined>,
 ) -> Course<'s, Result<Sold<'a>, NoAllocation>> {
     Box::pin(async move {
-        let mut no_crews = String::new();
         for allocator in allocators(&attempts) {
             if let Some(why) = attempts.exchange.failure() {
                 return Err(NoAllocation::GaveUp(why));
@@ -271,10 +265,6 @@ fn allocate<'s, 'a: 's>(
             attempts.allocator = allocator.name();
             let timer = StageTimer::start();
             let allocated = allocator.allocate(&mut attempts).await;
-            if let Some(reason) = attempts.no_crews.take() {
-                no_crews = format!("; no crews were scheduled, since {reason}");
-                declined.push(Declined::new(PlanningStage::Crews.name(), reason));
-            }
             match allocated {
                 Ok(sold) => {
                     let sold = with_second_opinion(&mut attempts, sold).await;
@@ -300,6 +290,7 @@ fn allocate<'s, 'a: 's>(
         if let Err(Failure::Final(end)) = give_up_late_lots(&mut attempts).await {
             return Err(end);
         }
+        let no_crews = attempts.no_crews.map(|why| format!("; {why}")).unwrap_or_default();
         let sold = attempts.partial.ok_or(NoAllocation::GaveUp(attempts.why + &no_crews))?;
         log_first_plan(&sold, &timer);
         Ok(sold)

@@ -52,14 +52,20 @@ async fn schedule<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> 
     } else if attempts.cut != Cut::Parts {
         return Err(Unfit::Undivided.into());
     }
-    // A crew that acts in one step is a part of a project. Robots that join a task by steps of their own are not.
+    // A crew that acts in one step needs no trial, unless its job has further steps.
     let has_crew_steps = !crew_actions(attempts.model).is_empty();
-    if !has_crew_steps && let Some(sold) = schedule_crews(attempts) {
+    if !has_crew_steps && let Some(sold) = schedule_trials(attempts) {
         return Ok(sold);
     }
+    let no_crews = attempts.no_crews.clone();
     match Box::pin(schedule_bids(attempts)).await {
         Err(Failure::Declined(why)) if has_crew_steps => {
-            schedule_crews(attempts).ok_or(Failure::Declined(why))
+            schedule_trials(attempts).ok_or(Failure::Declined(why))
+        }
+        Err(Failure::Declined(why)) => Err(no_crews.map_or(Failure::Declined(why), Failure::from)),
+        Ok(mut sold) if sold.market.unscheduled.is_some() => {
+            sold.market.unscheduled = no_crews.or(sold.market.unscheduled);
+            Ok(sold)
         }
         sold => sold,
     }
@@ -97,22 +103,14 @@ async fn schedule_bids<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fail
     }
 }
 
-/// The plan for a goal whose tasks need several robots at once, if the scheduler of crews can read it.
-fn schedule_crews<'a>(attempts: &mut Attempts<'a>) -> Option<Sold<'a>> {
-    if PlanningStage::Crews.is_off() {
-        return None;
-    }
+/// The plan for a goal whose crews are found by trying its tasks, since no single robot can bid for them.
+fn schedule_trials<'a>(attempts: &mut Attempts<'a>) -> Option<Sold<'a>> {
     let Attempts { request, model, cancel, countdown, .. } = *attempts;
     let mut task = DecomposedTask::new(request, model, attempts.lots.clone(), cancel);
     let planned = crews::plan(&mut task, Budget::new(request, countdown, cancel));
-    attempts.no_crews = planned.as_ref().err().map(ToString::to_string);
+    attempts.no_crews = planned.as_ref().err().map(|why| Unfit::Crew(why.to_string()));
     let plan = planned.ok()??;
-    let market = Market {
-        allocator: PlanningStage::Crews.name(),
-        is_scheduled: true,
-        is_project: true,
-        ..attempts.market()
-    };
+    let market = Market { is_scheduled: true, is_project: true, ..attempts.market() };
     Some(Sold { market, plan })
 }
 

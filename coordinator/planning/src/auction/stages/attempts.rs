@@ -74,8 +74,8 @@ pub(crate) struct Attempts<'a> {
     pub dead_end: Option<Bar>,
     /// The reason of the latest failure.
     pub why: String,
-    /// Why the scheduler of crews has declined a goal that has crews.
-    pub no_crews: Option<String>,
+    /// Why the trials of a goal that has crews gave no schedule.
+    pub no_crews: Option<Unfit>,
     /// The best incomplete plan so far: it leaves out the fewest lots, of which some are not proved unreachable.
     pub partial: Option<Sold<'a>>,
 }
