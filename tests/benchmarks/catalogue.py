@@ -151,6 +151,13 @@ BENCHMARKS = {
         lower=("ratio",),
         times=("CPU, s",),
     ),
+    "records-changes": Benchmark(
+        "such sites with 100 jobs under a kill, 50 arrivals or too many, beside a greedy scheduler",
+        f"{RECORDS}/changes.py",
+        keys=2,
+        lower=("ratio",),
+        times=("CPU, s",),
+    ),
     "records-encodings": Benchmark(
         "five of these sites in other PDDL encodings, beside the generated worlds",
         f"{RECORDS}/other_encodings.py",

@@ -10,11 +10,12 @@ import pytest
 from support import HANG, PACKAGE, lamma
 
 BENCHMARKS = PACKAGE.parents[1] / "tests/benchmarks"
-sys.path += [str(BENCHMARKS), str(BENCHMARKS / "changing")]
+sys.path += [str(BENCHMARKS), str(BENCHMARKS / "changing"), str(BENCHMARKS / "fleets")]
 import drawn_sites
+import modes
 import program
 from records import names, solving
-from records.checker import LOST, Step, check, step_of
+from records.checker import check, executed_steps, step_of
 from records.rewritten import ENCODINGS
 from records.rules import Site
 from runs import read_log
@@ -57,14 +58,7 @@ def run(site, folder, *options):
     done = lamma("run", "--world", world, "--run-dir", folder / "run", *usual, *options)
     assert done.returncode == 0, done.stdout + done.stderr
     log, rules = read_log(folder / "run"), Site(site)
-    steps = []
-    for entry in log:
-        if entry["kind"] == "applied":
-            steps.append(step_of(rules, entry))
-        elif entry["kind"] == "happened" and entry["what"].startswith("(drop-load "):
-            robot = entry["what"].strip("()").split()[1]
-            steps.append(Step(entry["time"], 0, LOST, (robot,), ()))
-    check(rules, steps)
+    check(rules, executed_steps(rules, log))
     return log
 
 
@@ -142,6 +136,65 @@ def test_an_arrival_that_needs_recharges_does_not_end_the_run(tmp_path):
         },
     }
     run(site, tmp_path, "--arrivals=at 41 24 46 15 50")
+
+
+def test_robots_bid_for_a_job_that_arrives_after_the_one_before_it_is_done(tmp_path):
+    site = {
+        "places": {"shed": [0, 0], "gate": [10, 0], "barn": [0, 10]},
+        "kinds": {"walker": {"skills": ["paint"]}},
+        "robots": {"ada": {"kind": "walker", "at": "shed"}},
+        "tools": {"brush": {"at": "shed", "takes": 5}},
+        "work": {"paint": {"takes": 10, "tool": "brush"}},
+        "jobs": {"paint door1": {"at": "gate"}, "paint door2": {"at": "barn", "after": "paint door1"}},
+    }
+    log = run(site, tmp_path, "--arrivals=at 0 100")
+    assert [entry["why"] for entry in log if entry["kind"] == "planned" and entry["steps"] is None] == []
+
+
+WORKSHOP = """(define (domain workshop) (:requirements :typing :durative-actions)
+  (:types robot place tool job)
+  (:predicates (at ?r - robot ?p - place) (free ?p - place) (lane ?a ?b - place) (rack ?p - place)
+    (holds ?r - robot ?t - tool) (needs ?j - job ?t - tool) (site ?j - job ?p - place) (follows ?j ?k - job)
+    (done ?j - job))
+  (:durative-action drive :parameters (?r - robot ?a ?b - place) :duration (= ?duration 1)
+    :condition (and (at start (at ?r ?a)) (at start (lane ?a ?b)) (at start (free ?b)))
+    :effect (and (at start (not (at ?r ?a))) (at start (not (free ?b))) (at end (at ?r ?b)) (at end (free ?a))))
+  (:durative-action swap :parameters (?r - robot ?old ?new - tool ?p - place) :duration (= ?duration 4)
+    :condition (and (at start (holds ?r ?old)) (at start (rack ?p)) (over all (at ?r ?p)))
+    :effect (and (at start (not (holds ?r ?old))) (at end (holds ?r ?new))))
+  (:durative-action work :parameters (?r - robot ?j ?k - job ?t - tool ?p - place) :duration (= ?duration 5)
+    :condition (and (at start (needs ?j ?t)) (at start (site ?j ?p)) (at start (follows ?j ?k)) (at start (done ?k))
+      (over all (holds ?r ?t)) (over all (at ?r ?p)))
+    :effect (at end (done ?j))))"""
+
+
+def test_tools_and_order_are_scheduled_in_traffic(tmp_path):
+    rng = random.Random(1)
+    cells = {(x, y): f"p{x}-{y}" for x in range(6) for y in range(6)}
+    starts, sites = rng.sample(list(cells.values()), 4), rng.sample(list(cells.values())[1:], 12)
+    facts = [f"(lane {cells[a]} {cells[b]})" for a in cells for b in cells if math.dist(a, b) == 1]
+    facts += [f"(free {cell})" for cell in cells.values() if cell not in starts]
+    facts += [f"(at r{n} {cell}) (holds r{n} t0)" for n, cell in enumerate(starts)]
+    for n, cell in enumerate(sites):
+        facts.append(f"(site j{n} {cell}) (needs j{n} t{n % 3}) (follows j{n} {f'j{n - 1}' if n % 2 else 'none'})")
+    jobs = [f"j{n}" for n in range(len(sites))]
+    objects = f"r0 r1 r2 r3 - robot {' '.join(cells.values())} - place t0 t1 t2 - tool none {' '.join(jobs)} - job"
+    goal = " ".join(f"(done {job})" for job in jobs)
+    problem = f"(:objects {objects}) (:init (rack p0-0) (done none) {' '.join(facts)}) (:goal (and {goal}))"
+    (tmp_path / "domain.pddl").write_text(WORKSHOP)
+    (tmp_path / "problem.pddl").write_text(f"(define (problem p) (:domain workshop) {problem})")
+    (tmp_path / "world.toml").write_text('version = 1\nagent_types = ["robot"]\n')
+    measured = plan(tmp_path)
+    binary().price(tmp_path, measured)
+    assert (measured.result["plan"]["allocator"], measured.result["plan"]["declined"]) == ("scheduler", [])
+
+
+@pytest.mark.parametrize("name", ["site-tool", "site-window", "carrier"])
+def test_a_standing_team_plans_together_what_its_dispatcher_cannot_take(name, tmp_path):
+    world = modes.write(binary(), name, tmp_path)
+    ratio = modes.Trial(binary(), world, ["standing"], HANG).measure()["standing"]
+    assert ratio is not None, "a mission was not done"
+    assert ratio <= 1.3
 
 
 @pytest.mark.parametrize("family", OPTIMA)

@@ -32,6 +32,8 @@ from runs import Run, run
 
 MODES = ("known", "arrivals", "kill")
 LOAD = 0.6
+# Effort is counted, so runs repeat as long as this is not reached.
+TIME_LIMIT = 900
 MOVES = {"drive", "fly"}
 
 
@@ -59,14 +61,21 @@ def without_fixed_times(given: Table) -> Table:
     return site
 
 
-def with_arrivals(lamma: program.Lamma, world: Path, site: Site, rng: random.Random) -> tuple[Run, float, float]:
-    """The run, its mean service time, and the greedy's. All jobs about one object are one goal."""
-    things = list(dict.fromkeys(job["thing"] for job in site.jobs.values()))
-    rate = LOAD * len(things) / greedy.baseline(site).makespan()
-    arrivals = dict(zip(things, itertools.accumulate(float(round(rng.expovariate(rate))) for _ in things), strict=True))
+def arrivals_option(world: Path, arrivals: dict[str, float]) -> str:
+    """The option with which the goal about each object arrives at its time."""
     goal = (world / "problem.pddl").read_text().partition("(:goal")[2]
     in_problem = dict.fromkeys(word for word in re.findall(r"[\w-]+", goal) if word in arrivals)
-    done = run(lamma, world, "--arrivals=at " + " ".join(f"{arrivals[thing]:g}" for thing in in_problem))
+    return "--arrivals=at " + " ".join(f"{arrivals[thing]:g}" for thing in in_problem)
+
+
+def with_arrivals(
+    lamma: program.Lamma, world: Path, site: Site, rng: random.Random, load: float = LOAD
+) -> tuple[Run, float, float]:
+    """The run, its mean service time, and the greedy's. All jobs about one object are one goal."""
+    things = list(dict.fromkeys(job["thing"] for job in site.jobs.values()))
+    rate = load * len(things) / greedy.baseline(site).makespan()
+    arrivals = dict(zip(things, itertools.accumulate(float(round(rng.expovariate(rate))) for _ in things), strict=True))
+    done = run(lamma, world, arrivals_option(world, arrivals), f"--time-limit={TIME_LIMIT}")
     ends = greedy.schedule(site, "first", arrivals).ends
     theirs = [max(ends[name] for name, job in site.jobs.items() if job["thing"] == thing) for thing in things]
     ours = (done.mean_completion(done.goals()) if done.outcome == "success" else None) or 0.0

@@ -24,6 +24,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+import drawn_sites
 import program
 import tables
 from fresh_worlds import ROWS, UNSEEN
@@ -44,6 +45,17 @@ SETS = {
     "deliveries": (*TWISTS, *EXAMPLES),
     "other domains": DOMAINS,
     "unseen": tuple(sorted(folder.name for folder in WRITTEN.iterdir())),
+}
+# Site files with six robots and 14 objects, by seed and features. The sets leave them out, since `mixed-teams` measures
+# their other modes.
+SITES = {
+    "site-crew": (1, ["crew", "order", "lanes"]),
+    "site-tool": (1, ["tool", "station", "lanes"]),
+    "site-ordered": (1, ["chain", "order", "lanes"]),
+    "site-haul": (1, ["carry", "battery", "lanes"]),
+    "site-window": (11, ["window", "end"]),
+    "site-full": (1, ["chain", "order", "crew", "station", "tool", "window", "end"]),
+    "site-all": (1, list(drawn_sites.FEATURES)),
 }
 MAKESPAN, BURST = "--objective=makespan", "--arrivals=poisson 1000"
 # A ratio, or None if the run has failed. A mode that does not apply to a world is absent.
@@ -114,6 +126,10 @@ def write(lamma: program.Lamma, name: str, folder: Path) -> Path:
     world = folder / name
     if name in EXAMPLES:
         lamma.output("new", "--world", world, "--example", name, "--robots=6", "--goals=12")
+    elif name in SITES:
+        file, (seed, features) = folder / f"{name}.json", SITES[name]
+        file.write_text(json.dumps(drawn_sites.draw(seed, 1, features)[0]))
+        lamma.output("new", "--world", world, "--site", file)
     elif name in TWISTS:
         standard.write(name, Size(robots=6, jobs=12, side=7), 1, world)
     elif name in ROWS | UNSEEN:

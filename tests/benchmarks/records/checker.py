@@ -189,6 +189,18 @@ def step_of(site: Site, entry: Table) -> Step:
     return Step(entry["start"], takes, entry["action"], robots, args)
 
 
+def executed_steps(site: Site, log: list[Table]) -> list[Step]:
+    """The steps in an event log, and the losses of robots that carry something."""
+    steps = []
+    for entry in log:
+        if entry["kind"] == "applied":
+            steps.append(step_of(site, entry))
+        elif entry["kind"] == "happened" and entry["what"].startswith("(drop-load "):
+            robot = entry["what"].strip("()").split()[1]
+            steps.append(Step(entry["time"], 0, LOST, (robot,), ()))
+    return steps
+
+
 def check(site: Site, steps: list[Step]) -> Figures:
     """Raises `Invalid` if the steps break a rule, or leave something undone."""
     replay = Replay(site)
