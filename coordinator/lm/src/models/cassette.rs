@@ -102,6 +102,14 @@ impl Entry {
         }
     }
 
+    /// Whether it is the same attempt at a question that an earlier release asked in place of this one.
+    fn stands_in(&self, request: &Parts, asking: Option<&Asking>) -> bool {
+        self.question.is_none()
+            && self.request.dialogue.sent_back == request.dialogue.sent_back
+            && self.request.is_sampled_as(request)
+            && asking.is_some_and(|asking| self.earlier().follows_up(asking.module, &asking.subject))
+    }
+
     /// The server has rejected the request, as it does while the client finds out what the server takes.
     fn is_rejected(&self) -> bool {
         self.answers.iter().all(|answer| matches!(answer.result, Err(TransportError::Status { .. })))
@@ -118,6 +126,7 @@ struct Asking {
 /// How well a matching entry suits a request. The fields are compared in their order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Suitability {
+    is_same_question: bool,
     objections: usize,
     shared_facts: usize,
     is_answered: bool,
@@ -214,8 +223,12 @@ impl Replay {
     fn find_by_question(&self, request: &Parts) -> Option<(&String, &Entry)> {
         let asking = self.asking.as_ref();
         let lines = BTreeSet::from_iter(request.dialogue.lines());
-        let matching = self.entries.iter().filter(|(_, entry)| entry.matches(request, asking));
+        let matching = self
+            .entries
+            .iter()
+            .filter(|(_, entry)| entry.matches(request, asking) || entry.stands_in(request, asking));
         matching.max_by_key(|(_, entry)| Suitability {
+            is_same_question: entry.matches(request, asking),
             objections: entry.request.dialogue.objections,
             shared_facts: asking.map_or(0, |asking| entry.earlier().shared_facts(&asking.subject.world)),
             is_answered: !entry.is_rejected(),

@@ -76,6 +76,21 @@ impl EarlierRequest<'_> {
             && (["order", "goals"].contains(&module) || self.fits_household(&subject.world))
     }
 
+    /// Whether it asks for the robots or the steps of the same instruction, whatever its sub-tasks. Today's checks may read
+    /// the earlier answers otherwise, or choose other robots.
+    pub fn follows_up(&self, module: &str, subject: &Subject) -> bool {
+        let (said, instruction) = (self.dialogue.said.as_str(), &subject.instruction);
+        let is_about = match module {
+            "robots" => said.starts_with(&format!("The job: {instruction}\n")),
+            "plan" => !subject.items.is_empty() && said.starts_with(&format!("{instruction}\n1. ")),
+            _ => false,
+        };
+        is_about
+            && self.module == Some(module)
+            && self.dialogue.objections == subject.objections
+            && self.fits_household(&subject.world)
+    }
+
     /// Up to format 6, an answer about a PDDL world was replayed with any model and seed.
     pub(crate) fn suits_any_sampling(&self, module: &str) -> bool {
         module == "goals" && self.format < Some(7)

@@ -213,13 +213,15 @@ fn cassettes_of_version_3_are_replayed() {
             (0, &json!(wanted.0), wanted.1),
             "{name}"
         );
+        // Two of its answers fail a check that was added later.
+        assert!(name != "smart-llm" || result.to_string().contains("objection-waived"), "{result:#}");
     }
 }
 
 /// Recorded by e10efd25 from a scripted endpoint. Its answers have no `unused`.
 #[test]
 #[ignore = "long"]
-fn a_cassette_of_version_4_ends_as_it_did() {
+fn a_cassette_of_version_4_is_replayed() {
     let (folder, replay) = (Folder::new("version-4"), cassette("v4"));
     let warehouse = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/chat/cases/worlds/warehouse");
     for (said, options, wanted) in [
@@ -228,7 +230,7 @@ fn a_cassette_of_version_4_ends_as_it_did() {
             &["--scene", "FloorPlan6", "--team", "robot24,robot1", "--allocator", "lm"][..],
             0,
         ),
-        ("Rather than the tomato, slice the potato", &["--scene", "FloorPlan6", "--team", "robot1"], 12),
+        ("Rather than the tomato, slice the potato", &["--scene", "FloorPlan6", "--team", "robot1"], 0),
         ("Whisk tote 1 or tote 2 off to bay 3", &["--world", warehouse], 0),
     ] {
         let args = ["solve", said, "--lm", &replay, "--bus", "inproc", "--no-improve", "--format", "json"];

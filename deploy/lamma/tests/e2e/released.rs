@@ -418,21 +418,21 @@ fn check_study(release: &str, runs: usize) {
     assert!(rewritten.lines().zip(stored.lines()).all(|(new, old)| new.starts_with(old)), "{rewritten}");
 }
 
-/// Recorded from SmolLM3-3B.
+/// Recorded from SmolLM3-3B. Today's checks accept some answers that were sent back then. The fifth task therefore gets as
+/// far as a question that was never asked, and the tenth has another sub-task than its recorded allocation.
 #[test]
 #[ignore = "long"]
-fn a_cassette_of_version_6_ends_as_it_did() {
+fn a_cassette_of_version_6_is_replayed() {
     let folder = fixtures("released-cassette");
     let command = "bench --tasks c88245d5/tasks.jsonl --lm replay:c88245d5/cassette.jsonl.gz --lm-max-tokens 1000 \
-                   --allocator lm --combiner lm --format json";
+                   --allocator lm --combiner lm --fall-back --format json";
     let (_, result) = json(&output(&folder, &Vec::from_iter(command.split(' '))));
     let outcomes = result["tasks"].as_array().unwrap().iter().map(|task| task["outcome"].as_str().unwrap());
     assert_eq!(
         Vec::from_iter(outcomes).join(" "),
-        "success success success success gave_up success goal_not_reached gave_up success needs_clarification \
-         success needs_clarification"
+        "success success success success error success goal_not_reached success success success success success"
     );
-    assert_eq!(result["model"]["requests"], 53);
+    assert_eq!(result["model"]["requests"], 37);
 }
 
 /// Recorded from SmolLM3-3B. The prompt files must make the very prompts that the cassette has.
