@@ -44,6 +44,8 @@ pub(crate) fn staged<B: Bus>(
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
     let mut traps = traps(spec, faults, bus.node());
+    // Any robot may turn out to be the holder of a thing.
+    let holders = if traps.iter().any(|trap| trap.holding.is_some()) { spec.agents().count() } else { 0 };
     let is_sequenced = |fault: &Fault| fault.time().is_some() || clock.strikes_at_step(fault);
     let marked =
         |id| Trap { id, harm: Harm::Kill, when: When::Phase(own_kill_mark(id, bus.node())), holding: None };
@@ -67,7 +69,7 @@ pub(crate) fn staged<B: Bus>(
     let victims =
         faults.iter().filter(|fault| matches!(fault, Fault::Process(..)) && is_sequenced(fault)).count();
     let look_every = if traps.iter().all(is_timed) {
-        (LOOK_PER_VICTIM * victims as u32).min(LONGEST_LOOK)
+        (LOOK_PER_VICTIM * victims.max(holders) as u32).min(LONGEST_LOOK)
     } else {
         Duration::ZERO
     };
