@@ -292,7 +292,9 @@ impl Dispatching {
                     let had_bids = missions.is(key, |it| it.escalation.approach == Approach::Bids);
                     self.escalate(cx, missions, key);
                     missions.note(key, |it| {
-                        it.escalation.is_beyond_bids = had_bids && !it.escalation.is_due_to_fault
+                        let own = &mut it.escalation;
+                        own.is_beyond_bids =
+                            had_bids && own.approach != Approach::Bids && !own.is_due_to_fault;
                     });
                 }
                 None => {}

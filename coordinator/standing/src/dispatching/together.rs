@@ -35,13 +35,12 @@ fn many_without_bids(missions: &Missions) -> Vec<Key> {
     if keys.len() > 1 && ONE_IN * keys.len() >= missions.active_count() { keys } else { Vec::new() }
 }
 
-/// The missions about an object whose facts a timed literal is yet to change. In traffic there are none, since a plan that
-/// waits for its time would hold the places on its way.
-fn with_windows(core: &ServiceView, plan: &RollingPlan, missions: &Missions) -> Vec<Key> {
+/// The missions about an object whose facts a timed literal is yet to change.
+fn with_windows(core: &ServiceView, missions: &Missions) -> Vec<Key> {
     let literals = core.semantics().into_iter().flat_map(|semantics| &semantics.timing.literals);
     let coming = literals.filter(|literal| literal.time > core.logical_time());
     let timed = BTreeSet::from_iter(coming.flat_map(|literal| &literal.atom.args));
-    if timed.is_empty() || plan.survey().structure.map.has_traffic() {
+    if timed.is_empty() {
         return Vec::new();
     }
     let has_window =
@@ -52,12 +51,16 @@ fn with_windows(core: &ServiceView, plan: &RollingPlan, missions: &Missions) -> 
 impl Dispatching {
     /// Leaves the missions to rounds that the dispatcher cannot take. Says whether there were any.
     pub(super) fn plan_together(&self, core: &Service, epochs: &Epochs, missions: &mut Missions) -> bool {
-        // Without a map, the planned missions overlap as on a flow line already.
-        let Some(plan) = self.plan.as_ref().filter(|plan| plan.has_map()) else { return false };
-        if missions.active_count() < 2 || !epochs.allows(core, Cause::Admission) {
+        // Without a map, planned missions overlap as on a flow line already. In traffic, the dispatcher routes their work
+        // better than a round, whose plan would also hold the places on its way while it waits.
+        let suits = |plan: &RollingPlan| plan.has_map() && !plan.survey().structure.map.has_traffic();
+        if missions.active_count() < 2
+            || !self.plan.as_ref().is_some_and(suits)
+            || !epochs.allows(core, Cause::Admission)
+        {
             return false;
         }
-        let keys = [many_without_bids(missions), with_windows(core, plan, missions)].concat();
+        let keys = [many_without_bids(missions), with_windows(core, missions)].concat();
         for &key in &keys {
             missions.set_approach(key, Approach::Together);
             missions.apply(key, Event::Released);
