@@ -102,7 +102,7 @@ impl Entry {
         }
     }
 
-    /// Whether it is the same attempt at a question that an earlier release asked in place of this one.
+    /// Whether it is the same attempt at a question that was recorded in place of this one.
     fn stands_in(&self, request: &Parts, asking: Option<&Asking>) -> bool {
         self.question.is_none()
             && self.request.dialogue.sent_back == request.dialogue.sent_back

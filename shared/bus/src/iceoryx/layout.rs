@@ -121,6 +121,7 @@ pub(super) struct Layout {
 
 impl Layout {
     /// Of a team that cannot grow.
+    #[cfg(any(test, feature = "zenoh"))]
     pub(super) fn fixed(agents: u16, per_seat: u16) -> Layout {
         Layout { agents, sharing: Seats::of(per_seat), spare: 0 }
     }
