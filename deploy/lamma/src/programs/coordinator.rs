@@ -7,6 +7,7 @@ use std::sync::Arc;
 use lamma_bus::journal::Journal;
 #[cfg(feature = "zenoh")]
 use lamma_machine::machine::Coordinator;
+#[cfg(feature = "zenoh")]
 use lamma_machine::machine::work::{Done, Work};
 use lamma_protocol::Node;
 use lamma_team::error::Failure;

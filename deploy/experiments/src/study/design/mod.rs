@@ -366,7 +366,7 @@ impl Design {
     }
 
     /// The transports that it uses.
-    pub(crate) fn buses(&self) -> Vec<Transport> {
+    pub fn buses(&self) -> Vec<Transport> {
         let buses = self.first_runs().map(|run| self.bus(&run.cell));
         BTreeMap::from_iter(buses.map(|bus| (bus.name(), bus))).into_values().collect()
     }
