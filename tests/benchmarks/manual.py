@@ -45,7 +45,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
     scores: list[Command] = [[TARGET / "release/examples/score_household", f"inputs/{name}.txt"] for name in SETS]
     return {
         "fleets": [benchmark("fleets", "mtsp", "cvrp", "pdptw", "jobshop", "fjsp")],
-        "records": [benchmark("records")],
+        "records": [benchmark("records"), benchmark("records", "all-2000-1"), benchmark("records-changes", "--seeds=3")],
         "twists": [benchmark("twists", "--seeds=1")],
         "fresh-unseen": [benchmark("fresh-unseen", "--seeds=1", f"--robots={robots}") for robots in (8, 30)],
         "processes": [benchmark("processes", "1000")],
