@@ -39,5 +39,5 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
-      - run: rustup toolchain install 1.89 --profile minimal
-      - run: cargo +1.89 check --workspace --locked
+      - run: rustup toolchain install 1.100 --profile minimal
+      - run: cargo +1.100 check --workspace --locked

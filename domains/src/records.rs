@@ -64,7 +64,7 @@ impl Record<'_> {
 /// The text of a file: UTF-8, or what Windows calls Unicode; the mark at its start is left out.
 pub fn decode(bytes: &[u8]) -> Result<String, String> {
     let utf_16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]])).collect();
+        let units: Vec<u16> = bytes.as_chunks::<2>().0.iter().map(|pair| unit([pair[0], pair[1]])).collect();
         String::from_utf16(&units).map_err(|_| "is not valid Unicode text: save it as UTF-8".to_string())
     };
     match bytes {

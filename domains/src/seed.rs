@@ -2,7 +2,7 @@
 //! number generators", OOPSLA 2014), with a seed made of a number and words.
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 /// A stream of numbers.
 #[derive(Clone, Debug)]

@@ -68,7 +68,7 @@ impl Probabilities {
             .match_indices('"')
             .map(|(at, _)| at)
             .filter(|at| *at >= first && !text[..*at].ends_with('\\'));
-        for pair in Vec::from_iter(quotes).chunks_exact(2).skip(1) {
+        for pair in Vec::from_iter(quotes).as_chunks::<2>().0.iter().skip(1) {
             // The closing quotation mark is forced where the model had more to say.
             let least = by_byte[pair[0] + 1..=pair[1]].iter().copied().fold(1.0, f64::min);
             found.lower(&text[pair[0] + 1..pair[1]], least);

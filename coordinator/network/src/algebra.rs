@@ -127,7 +127,7 @@ fn dots_avx2(x: &[i16], rows: &[i16]) -> [i32; AT_ONCE] {
 #[inline]
 pub fn dot(a: &[f32], b: &[f32]) -> f32 {
     let mut lanes = [0.0f32; LANES];
-    for (a, b) in a.chunks_exact(LANES).zip(b.chunks_exact(LANES)) {
+    for (a, b) in a.as_chunks::<LANES>().0.iter().zip(b.as_chunks::<LANES>().0) {
         for lane in 0..LANES {
             lanes[lane] += a[lane] * b[lane];
         }
@@ -147,7 +147,7 @@ impl Norm {
         for row in x.chunks_exact_mut(width) {
             let sum = |of: &dyn Fn(f32) -> f32| {
                 let mut lanes = [0.0f32; LANES];
-                for chunk in row.chunks_exact(LANES) {
+                for chunk in row.as_chunks::<LANES>().0 {
                     for lane in 0..LANES {
                         lanes[lane] += of(chunk[lane]);
                     }

@@ -110,14 +110,18 @@ impl Weights {
         letters: &[Range<usize>],
     ) -> Vec<Vec<(Range<usize>, f32)>> {
         let (said, words) = (self.said.of(thought), self.word.of(read));
-        let shares = |said: &[f32]| {
-            let mut shares: Vec<f32> =
-                words.chunks_exact(NARROW).map(|word| dot(said, word) / (NARROW as f32).sqrt()).collect();
+        let shares = |said: &[f32; NARROW]| {
+            let mut shares: Vec<f32> = words
+                .as_chunks::<NARROW>()
+                .0
+                .iter()
+                .map(|word| dot(said, word) / (NARROW as f32).sqrt())
+                .collect();
             softmax(&mut shares);
             // The first is the mark before the text.
             letters.iter().cloned().zip(shares.into_iter().skip(1)).collect()
         };
-        said.chunks_exact(NARROW).map(shares).collect()
+        said.as_chunks::<NARROW>().0.iter().map(shares).collect()
     }
 }
 
@@ -148,15 +152,15 @@ fn add(x: &mut [f32], more: &[f32]) {
 fn looked(query: &[f32], key: &[f32], value: &[f32]) -> Vec<f32> {
     let mut seen = vec![0.0; query.len()];
     let mut shares = vec![0.0; key.len() / WIDTH];
-    for (query, seen) in query.chunks_exact(WIDTH).zip(seen.chunks_exact_mut(WIDTH)) {
+    for (query, seen) in query.as_chunks::<WIDTH>().0.iter().zip(seen.as_chunks_mut::<WIDTH>().0) {
         for head in 0..HEADS {
             let part = head * HEAD..(head + 1) * HEAD;
-            for (share, key) in shares.iter_mut().zip(key.chunks_exact(WIDTH)) {
+            for (share, key) in shares.iter_mut().zip(key.as_chunks::<WIDTH>().0) {
                 *share = dot(&query[part.clone()], &key[part.clone()]) / (HEAD as f32).sqrt();
             }
             softmax(&mut shares);
             let seen = &mut seen[part.clone()];
-            for (share, value) in shares.iter().zip(value.chunks_exact(WIDTH)) {
+            for (share, value) in shares.iter().zip(value.as_chunks::<WIDTH>().0) {
                 seen.iter_mut().zip(&value[part.clone()]).for_each(|(seen, value)| *seen += share * value);
             }
         }

@@ -43,7 +43,7 @@ impl RoleNetwork {
     /// `ids` are framed tokens, and `marks` has a number for each.
     pub fn of(&self, lower: &Weights, ids: &[usize], marks: &[usize]) -> Roles {
         let mut x = lower.alone(ids);
-        for (token, &mark) in x.chunks_exact_mut(WIDTH).zip(marks) {
+        for (token, &mark) in x.as_chunks_mut::<WIDTH>().0.iter_mut().zip(marks) {
             token.iter_mut().zip(self.marks.row(mark)).for_each(|(x, more)| *x += more);
         }
         for layer in &self.layers {

@@ -82,8 +82,8 @@ impl Parts {
     }
 
     fn numbers(&mut self, count: usize) -> Result<Vec<f32>, String> {
-        let bytes = self.take(4 * count)?.chunks_exact(4);
-        Ok(bytes.map(|b| f32::from_le_bytes([b[0], b[1], b[2], b[3]])).collect())
+        let bytes = self.take(4 * count)?.as_chunks::<4>().0.iter();
+        Ok(bytes.map(|b| f32::from_le_bytes(*b)).collect())
     }
 
     pub fn matrix(&mut self, rows: usize, columns: usize) -> Result<Matrix, String> {

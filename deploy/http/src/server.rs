@@ -114,6 +114,7 @@ fn tls_config(TlsFiles { certificate, key }: &TlsFiles) -> Result<ServerConfig, 
     let chain = chain.map_err(|error| unusable(certificate, "certificate", error))?;
     let secret = PrivateKeyDer::from_pem_file(key);
     let secret = secret.map_err(|error| unusable(key, "unencrypted private key", error))?;
+    #[expect(deprecated, reason = "Zenoh and MQTT use ring too, and aws-lc would add a second, long C build")]
     let builder = ServerConfig::builder_with_provider(Arc::new(crypto::ring::default_provider()));
     let builder = builder.with_safe_default_protocol_versions().map_err(Failure::fault)?;
     builder.with_no_client_auth().with_single_cert(chain, secret).map_err(|error| {

@@ -67,7 +67,7 @@ fn child() {
         }
         "writer" => {
             let mut bus = Endpoint::open(&scope(), Node::Simulator).unwrap();
-            for version in 1.. {
+            for version in 1..u64::MAX {
                 bus.publish_frame(&words(version)).unwrap();
                 if version == 5 {
                     ready("");

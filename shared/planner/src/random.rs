@@ -1,7 +1,7 @@
 //! Seeded random choices, so that a task always gets the same plan.
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 #[derive(Debug)]
 pub(crate) struct Random(SplitMix64);

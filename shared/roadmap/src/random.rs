@@ -1,7 +1,7 @@
 //! Seeded random choices, so that a problem always gets the same schedule and the same routes.
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 /// A generator.
 pub struct Random(SplitMix64);

@@ -95,7 +95,7 @@ fn theta_graph(points: &[[f64; 2]]) -> BTreeSet<(usize, usize)> {
             at = rank;
             while at < tree.len() {
                 tree[at] = nearer(tree[at], Some(point));
-                at += at & at.wrapping_neg();
+                at += at.isolate_lowest_one();
             }
         }
     }

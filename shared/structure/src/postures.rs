@@ -170,8 +170,9 @@ impl<'a> Recogniser<'a> {
             let is_read = self.usages.iter().any(|usage| usage.reads(symbol));
             self.moves().any(|usage| usage.reads(symbol) || is_read && usage.writes(symbol))
         };
-        let own =
-            |write: &Write<'a>| Some((write.symbol, write.actor?)).filter(|_| self.may_be_posture(write));
+        let own = |write: &Write<'a>| {
+            write.actor.filter(|_| self.may_be_posture(write)).map(|actor| (write.symbol, actor))
+        };
         let writes = self.usages.iter().flat_map(|usage| &usage.writes);
         let mut symbols = BTreeMap::from_iter(writes.filter(|write| is_used(write.symbol)).filter_map(own));
         for _ in &self.usages {

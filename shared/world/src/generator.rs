@@ -4,7 +4,7 @@ use std::borrow::Borrow;
 use std::path::Path;
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 use crate::error::WorldError;
 

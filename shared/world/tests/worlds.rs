@@ -8,7 +8,7 @@ use lamma_world::{
     team_doubts, time_unit,
 };
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 const PROBLEM: &str = "(define (problem p) (:domain d) (:objects c1 c2 - cart u1 - drone a b - place)
   (:init (at c1 a) (at c2 a) (at u1 b))) ; no (:goal)";

@@ -97,7 +97,7 @@ fn in_every_scene_each_example_fits_its_schema() {
         for body in &model.transport().0 {
             let (format, messages) =
                 (&body["response_format"]["json_schema"], body["messages"].as_array().unwrap());
-            let examples = messages[1..].chunks_exact(2);
+            let examples = messages[1..].as_chunks::<2>().0.iter();
             assert!(examples.len() >= 2, "FloorPlan{number}: {} has too few examples", format["name"]);
             assert!(enum_values(&format["schema"]) <= 1000, "FloorPlan{number}: {}", format["name"]);
             for example in examples {

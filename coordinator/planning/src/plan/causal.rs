@@ -35,7 +35,7 @@ pub(super) struct Link {
 }
 
 /// Ascending. Most atoms of a long plan are added once and deleted once.
-type Steps = SmallVec<[usize; 2]>;
+type Steps = SmallVec<usize, 2>;
 
 /// What the plan does with one atom. The pairs are by its truth value.
 #[derive(Default)]
@@ -47,7 +47,7 @@ struct History {
     /// The steps that might undo the value in some state.
     threats: [Steps; 2],
     /// Ascending by consumer.
-    links: [SmallVec<[Link; 1]>; 2],
+    links: [SmallVec<Link, 1>; 2],
 }
 
 /// The dependencies of a valid sequence of steps.
@@ -65,7 +65,7 @@ pub(super) struct Explanation<'a> {
 /// What makes a condition true, or false.
 #[derive(Default)]
 struct Support<'a> {
-    facts: SmallVec<[Fact<'a>; 4]>,
+    facts: SmallVec<Fact<'a>, 4>,
     reads: Accesses<AtomId>,
 }
 

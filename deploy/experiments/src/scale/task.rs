@@ -10,7 +10,7 @@ use lamma_protocol::AgentId;
 use lamma_simulator::{AgentSpec, WorldConfig};
 use lamma_team::error::Failure;
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use serde::{Deserialize, Serialize};
 
 /// What a rally is called on a network; its router is its own.

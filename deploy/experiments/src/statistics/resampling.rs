@@ -4,7 +4,7 @@ use std::f64::consts::FRAC_2_PI;
 use std::sync::OnceLock;
 
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 use super::{Mean, Z, student};
 

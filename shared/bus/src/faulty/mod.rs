@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 use lamma_protocol::codec::max_bytes;
 use lamma_protocol::{Awaits, Interest, Node, Topic};
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 pub use board::{Board, Landing, Toll};
 pub use plan::{Partition, Plan};

@@ -368,8 +368,7 @@ impl Instances {
             holds.iter_mut().zip(&empty).for_each(|(holds, &empty)| *holds |= empty);
         }
         let mut groups = vec![Vec::new(); self.weight.len()];
-        for atom in 0..ground.names.len() {
-            let key = self.key_of[atom];
+        for (atom, &key) in self.key_of[..ground.names.len()].iter().enumerate() {
             if key != NONE && holds[key as usize] {
                 groups[key as usize].push(atom as u32);
             }

@@ -11,7 +11,7 @@ use lamma_planner::timed::{
 use lamma_planner::{GroundAct, Limits, WorldState, read_timed_plan};
 use lamma_tiers::{Tier, in_both_tiers};
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 #[derive(Clone, Debug, PartialEq)]
 struct Task {

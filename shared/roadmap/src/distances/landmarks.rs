@@ -73,7 +73,7 @@ impl Landmarks {
         let greater = |best: f32, other: f32| if other > best { other } else { best };
         // Four maxima side by side, which the processor finds at once.
         let mut best = [0.0; 4];
-        for (own, target) in self.marks[from].0.chunks_exact(4).zip(to.0.chunks_exact(4)) {
+        for (own, target) in self.marks[from].0.as_chunks::<4>().0.iter().zip(to.0.as_chunks::<4>().0) {
             best = std::array::from_fn(|at| greater(best[at], own[at] - target[at]));
         }
         f64::from(greater(greater(best[0], best[1]), greater(best[2], best[3])))

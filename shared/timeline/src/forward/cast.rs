@@ -20,7 +20,7 @@ pub(super) struct Cast {
     pub rule: RuleId,
     pub binding: Binding,
     /// Those of the robots too.
-    pub needs: SmallVec<[NodeId; 8]>,
+    pub needs: SmallVec<NodeId, 8>,
     /// An estimate.
     pub start: Ticks,
     /// The rule by which the robot with most to prepare has its role. It is the likeliest cause of a failure.
@@ -42,7 +42,7 @@ impl Cast {
         let graph = state.graph;
         let (rule, action) = (&graph.rules[id], graph.action(id)?);
         let is_role = |need: &NodeId| action.roles.iter().any(|(_, node)| node == need);
-        let own_needs: SmallVec<_> = rule.needs.iter().copied().filter(|need| !is_role(need)).collect();
+        let own_needs: SmallVec<_, _> = rule.needs.iter().copied().filter(|need| !is_role(need)).collect();
         let times = own_needs.iter().map(|&need| exploration.labels[need].time);
         let from = times.fold(exploration.postponement(id), Ticks::max);
         let mut cast = Cast {
@@ -80,7 +80,7 @@ impl Cast {
                 (most_work, cast.least_ready) = (Some(best.work), Some(best.rule));
             }
             cast.binding[slot] = best.robot;
-            cast.needs.extend_from_slice(needs);
+            cast.needs.extend(needs);
             cast.start = cast.start.max(best.start);
             taken.push(best.robot);
         }

@@ -45,7 +45,7 @@ pub(super) struct RelaxedPlan {
     purposes: Table<NodeId, Option<Purpose>>,
     /// Each after those that it needs.
     nodes: Set<NodeId>,
-    uses: Map<NodeId, SmallVec<[Use; 2]>>,
+    uses: Map<NodeId, SmallVec<Use, 2>>,
     /// Further actions that are no choices. A lift has to be at both ends of a ride, and so is called on the way.
     pub on_demand: Set<SchemaId>,
 }

@@ -170,14 +170,14 @@ impl Grounder {
     /// The first operators of an action.
     pub(super) fn instances(&mut self, schema: SchemaId, most: usize) -> Vec<Rc<Operator>> {
         let mut matches = Vec::new();
-        let binding = Binding::from_elem(unbound(), self.schemas[schema].slots);
+        let binding = Binding::from_iter(std::iter::repeat_n(unbound(), self.schemas[schema].slots));
         self.complete(&self.join(schema, None), Match { schema, binding, firing: None }, most, &mut matches);
         self.operators(matches)
     }
 
     /// The operator of an action with these arguments.
     pub(crate) fn instance(&mut self, schema: SchemaId, args: &[Object]) -> Option<Operator> {
-        let mut binding = Binding::from_elem(unbound(), self.schemas[schema].slots);
+        let mut binding = Binding::from_iter(std::iter::repeat_n(unbound(), self.schemas[schema].slots));
         let join = self.join(schema, None);
         let fits = args.len() == join.parameters.len()
             && args
@@ -237,7 +237,7 @@ impl Grounder {
                 for (_, atom, _) in effect.outcomes.iter().filter(suits) {
                     let firing = (!is_plain).then_some(index);
                     let join = self.join(id, firing);
-                    let mut binding = Binding::from_elem(unbound(), schema.slots);
+                    let mut binding = Binding::from_iter(std::iter::repeat_n(unbound(), schema.slots));
                     let known = query.known.iter().map(|&(position, object)| (atom.args[position], object));
                     let actor = query.actor.map(|robot| (Term::Slot(0), self.robots[robot]));
                     let equated = firing.into_iter().flat_map(|_| equalities(&effect.conditions));

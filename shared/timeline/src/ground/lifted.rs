@@ -10,8 +10,8 @@ use smallvec::SmallVec;
 use crate::ids::{Object, RobotId, Symbol, Table};
 
 /// The objects of a schema's parameters and quantified variables, by slot.
-pub(crate) type Binding = SmallVec<[Object; 6]>;
-pub(crate) type Arguments = SmallVec<[Object; 4]>;
+pub(crate) type Binding = SmallVec<Object, 6>;
+pub(crate) type Arguments = SmallVec<Object, 4>;
 
 /// When a condition must hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -49,7 +49,7 @@ pub(crate) struct FluentInfo {
     pub args: Arguments,
     pub initial: f64,
     /// The one that is best searched in comes first.
-    pub variables: SmallVec<[VariableId; 3]>,
+    pub variables: SmallVec<VariableId, 3>,
     /// Whether a timed literal changes it.
     pub is_timed: bool,
     is_in_goal: bool,
@@ -141,7 +141,8 @@ impl Grounder {
         grounder.add_initial_fluents(task)?;
         grounder.scale = grounder.choose_scale(task);
         for (goal, slots) in &goals {
-            let goal = grounder.condition(goal, &mut Binding::from_elem(Object::default(), *slots));
+            let goal = grounder
+                .condition(goal, &mut Binding::from_iter(std::iter::repeat_n(Object::default(), *slots)));
             goal.visit_fluents(&mut |fluent| grounder.fluents[fluent].is_in_goal = true);
             grounder.goals.push(goal);
         }

@@ -32,7 +32,7 @@ pub(crate) struct Operator {
     pub binding: Binding,
     actor: RobotId,
     /// The robots that it occupies. The equipment does not occupy its actor.
-    pub robots: SmallVec<[RobotId; 2]>,
+    pub robots: SmallVec<RobotId, 2>,
     pub needs: Vec<Need>,
     /// At most one for each fluent and moment.
     pub writes: Vec<Write>,
@@ -200,8 +200,8 @@ impl Grounder {
         operator.price.is_finite().then_some(operator)
     }
 
-    fn occupied(&self, schema: &Schema, actor: RobotId, binding: &Binding) -> SmallVec<[RobotId; 2]> {
-        let mut robots = SmallVec::from_elem(actor, usize::from(!schema.is_equipment));
+    fn occupied(&self, schema: &Schema, actor: RobotId, binding: &Binding) -> SmallVec<RobotId, 2> {
+        let mut robots = SmallVec::from_iter((!schema.is_equipment).then_some(actor));
         let others = &binding[1..if self.partners_are_busy { schema.parameters.len() } else { 1 }];
         for partner in others.iter().filter_map(|&object| self.robot_of[object]) {
             if !robots.contains(&partner) {

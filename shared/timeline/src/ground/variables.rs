@@ -86,7 +86,7 @@ impl Variables {
         symbol: Symbol,
         args: &[Object],
         robots: &Table<Object, Option<RobotId>>,
-    ) -> SmallVec<[VariableId; 3]> {
+    ) -> SmallVec<VariableId, 3> {
         let mut found = SmallVec::new();
         for (index, group) in self.groups.iter().enumerate() {
             let Some((_, positions)) = group.parts.iter().find(|(own, _)| *own == symbol) else { continue };

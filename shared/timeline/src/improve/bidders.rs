@@ -28,7 +28,7 @@ const MOST_OPENINGS: usize = 3;
 #[derive(Clone, Default)]
 pub(crate) struct Experience {
     /// The first steps of its work. With another actor, they tell how soon that one could begin.
-    openings: SmallVec<[Rc<Operator>; MOST_OPENINGS]>,
+    openings: SmallVec<Rc<Operator>, MOST_OPENINGS>,
     /// From the end of that step to the end of the job.
     pub length: Ticks,
     /// Whether a bid has needed more robots than those at hand.
@@ -79,7 +79,7 @@ impl Editor<'_> {
     pub(super) fn beginning(&mut self, job: JobId, robot: RobotId, round: &Round) -> Ticks {
         let blur = (self.model.random.unit() * self.noise(round) as f64) as Ticks;
         let openings = self.experience[job].openings.clone();
-        let steps: SmallVec<[_; MOST_OPENINGS]> =
+        let steps: SmallVec<_, MOST_OPENINGS> =
             openings.iter().filter_map(|opening| self.with_actor(opening, robot)).collect();
         let mut search = self.search(job, robot, None, round);
         steps.iter().map(|step| search.estimate_step(step)).fold(NEVER, Ticks::min) + blur
@@ -87,7 +87,7 @@ impl Editor<'_> {
 
     /// Of a few robots, the one that could be somewhere soonest.
     pub(super) fn helper_for(&mut self, lead: RobotId) -> Option<RobotId> {
-        let robots: SmallVec<[_; HELPERS_DRAWN]> = (0..HELPERS_DRAWN).map(|_| self.any_robot()).collect();
+        let robots: SmallVec<_, HELPERS_DRAWN> = (0..HELPERS_DRAWN).map(|_| self.any_robot()).collect();
         let others = robots.into_iter().filter(|&robot| robot != lead && !self.is_parked(robot));
         others.min_by_key(|&robot| self.plan.timelines.free_from(robot) + self.model.usual_travel(robot))
     }

@@ -189,7 +189,7 @@ impl Editor<'_> {
         let makespan = self.plan.makespan();
         let mut best: Option<(f64, Work)> = None;
         let mut refusal = Refusal::NoWay;
-        let mut asked: SmallVec<[RobotId; 8]> = SmallVec::new();
+        let mut asked: SmallVec<RobotId, 8> = SmallVec::new();
         let keeper = offer.lead.filter(|&lead| offer.is_displaced && self.jobs[offer.job].allows(lead));
         let mut candidates = Vec::from_iter(keeper);
         let mut wanted = 1;

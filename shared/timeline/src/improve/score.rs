@@ -103,7 +103,7 @@ impl Scorer {
 
     /// What a bid adds to the guide.
     pub fn price(self, plan: &Plan, makespan: Ticks, work: &Work) -> f64 {
-        let mut ends: SmallVec<[(RobotId, Ticks); 4]> = SmallVec::new();
+        let mut ends: SmallVec<(RobotId, Ticks), 4> = SmallVec::new();
         let mut price = self.delay(makespan, work.end() + 1);
         for step in &work.steps {
             price += COST_WEIGHT * step.operator.cost as f64;

@@ -92,7 +92,7 @@ impl Search<'_> {
         source: Option<Fluent>,
         mut blocked: Blocked,
     ) -> Result<(), Setback> {
-        let mut achieved: SmallVec<[Fluent; 8]> = SmallVec::new();
+        let mut achieved: SmallVec<Fluent, 8> = SmallVec::new();
         for _ in 0..MOST_ROUNDS {
             match blocked {
                 Blocked::Waiting(need) => self.meet(operator, &need, target, source, &mut achieved)?,
@@ -128,7 +128,7 @@ impl Search<'_> {
         need: &Need,
         target: Ticks,
         source: Option<Fluent>,
-        achieved: &mut SmallVec<[Fluent; 8]>,
+        achieved: &mut SmallVec<Fluent, 8>,
     ) -> Result<(), Setback> {
         let range = operator.required(need).filter(|_| Some(need.fluent) != source).ok_or(Setback::Failed)?;
         if achieved.last() == Some(&need.fluent) {
@@ -168,7 +168,7 @@ impl Search<'_> {
     /// Of the needs that do not hold from `time` on, the one to bring about first. If all do, one that is waited for.
     fn next_need(&mut self, operator: &Operator, target: Ticks, time: Ticks) -> Option<Need> {
         let lacking = operator.needs.iter().filter(|need| self.start_for(operator, need, time).is_none());
-        let lacking: SmallVec<[&Need; 4]> = lacking.collect();
+        let lacking: SmallVec<&Need, 4> = lacking.collect();
         match lacking[..] {
             [] => self
                 .slot(operator, target, None)

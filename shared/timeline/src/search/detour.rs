@@ -35,7 +35,7 @@ impl Search<'_> {
     ) -> bool {
         let mark = self.trail.len();
         let minds_reserve = self.model.ground.variables.all[variable].robot.is_some() && self.own_aims == 1;
-        let mut remedied: SmallVec<[Fluent; MOST_DETOURS]> = SmallVec::new();
+        let mut remedied: SmallVec<Fluent, MOST_DETOURS> = SmallVec::new();
         let mut without_reserve = None;
         while let Some((_, source)) =
             self.timelines.value_of(variable, self.due_on(variable).unwrap_or(NEVER))

@@ -86,7 +86,7 @@ impl Search<'_> {
         self.model.ground.effort += changers.len() as u64 / 8;
         let mut own = changers.iter().filter(|operator| operator.actor() == agent).peekable();
         let has_own = own.peek().is_some();
-        let own: SmallVec<[_; FEW_CHANGERS + 1]> =
+        let own: SmallVec<_, { FEW_CHANGERS + 1 }> =
             own.filter(|operator| !self.is_circular(operator)).take(FEW_CHANGERS + 1).collect();
         if has_own && own.is_empty() {
             return CIRCULAR;
@@ -164,7 +164,7 @@ impl Search<'_> {
         let since = if is_held && !self.liberties.borrows_goals { CIRCULAR } else { timeline.last_use() };
         let effort = &mut self.model.ground.effort;
         let distance = graph.distance(source, target, effort);
-        let mut path: SmallVec<[_; SHORT_PATH + 1]> =
+        let mut path: SmallVec<_, { SHORT_PATH + 1 }> =
             graph.path_backwards(source, target, effort).take(SHORT_PATH + 1).collect();
         let is_own = self.model.ground.variables.all[variable].robot.is_some();
         if is_own
@@ -195,7 +195,7 @@ impl Search<'_> {
             .filter(|edge| graph.is_hub(edge.to))
             .min_by_key(|edge| self.estimate(&edge.operator, since, DEPTH))?;
         let rest = graph.path_forwards(graph.values[boarding.to], target, &mut self.model.ground.effort);
-        let path: SmallVec<[_; SHORT_PATH + 1]> =
+        let path: SmallVec<_, { SHORT_PATH + 1 }> =
             std::iter::once(boarding).chain(rest.take(SHORT_PATH)).collect();
         Some(self.end_of_path(graph, &path, since, DEPTH))
     }
@@ -209,13 +209,13 @@ impl Search<'_> {
         target: Fluent,
     ) -> Option<Ticks> {
         let path = graph.path_forwards(from, target, &mut self.model.ground.effort);
-        let path: SmallVec<[_; SHORT_PATH + 1]> = path.take(SHORT_PATH + 1).collect();
+        let path: SmallVec<_, { SHORT_PATH + 1 }> = path.take(SHORT_PATH + 1).collect();
         (1..=SHORT_PATH).contains(&path.len()).then(|| self.end_of_path(graph, &path, since, 0))
     }
 
     /// The steps on a path move other variables one after the other, as a robot goes to a load and on from there.
     pub(super) fn end_of_path(&mut self, graph: &Graph, path: &[&Edge], since: Ticks, depth: usize) -> Ticks {
-        let mut moved: SmallVec<[(VariableId, Fluent, Ticks); 4]> = SmallVec::new();
+        let mut moved: SmallVec<(VariableId, Fluent, Ticks), 4> = SmallVec::new();
         let mut time = since;
         for edge in path {
             let operator = &edge.operator;

@@ -74,7 +74,7 @@ impl Search<'_> {
             self.retain_plausible(&mut ways, |(_, edge)| (edge.to, &edge.operator));
             edges = ways.into_iter().map(|(edge, _)| edge).collect();
         }
-        let mut rated: SmallVec<[(usize, Ticks, usize); 8]> = SmallVec::new();
+        let mut rated: SmallVec<(usize, Ticks, usize), 8> = SmallVec::new();
         for edge in edges {
             let own = &graph.edges[edge];
             let least = label.time + own.operator.duration + cost;
@@ -109,7 +109,7 @@ impl Search<'_> {
         frontier.labels.push(label);
     }
 
-    fn useful_edges(&self, frontier: &Frontier<'_>, node: usize) -> SmallVec<[usize; 8]> {
+    fn useful_edges(&self, frontier: &Frontier<'_>, node: usize) -> SmallVec<usize, 8> {
         let graph = frontier.graph;
         let is_direct = |edge: &usize| graph.edges[*edge].to == frontier.target;
         // What one robot can bring to its place, it does not put down elsewhere.
@@ -138,7 +138,7 @@ impl Search<'_> {
     /// The graph of the robots that may take a thing over from the lead, if there are any.
     pub(super) fn takeover(&mut self, variable: VariableId, graph: &Rc<Graph>) -> Option<Rc<Graph>> {
         match self.helper_with(variable) {
-            Some(helper) => self.model.graph(variable, Actors::These(SmallVec::from_elem(helper, 1))),
+            Some(helper) => self.model.graph(variable, Actors::These(SmallVec::from([helper]))),
             None => Some(graph.clone()).filter(|graph| {
                 graph.edges.first().map(|edge| edge.operator.actor())
                     != graph.edges.last().map(|edge| edge.operator.actor())
@@ -151,7 +151,7 @@ impl Search<'_> {
         let [value, target] = [edge.to, frontier.target].map(|node| frontier.graph.values[node]);
         if frontier.is_own && frontier.distances[edge.to] > 0 && frontier.graph.is_hub(edge.to) {
             // Aboard something that goes anywhere, the graph knows only how far places usually are.
-            let rest: SmallVec<[_; 2]> =
+            let rest: SmallVec<_, 2> =
                 frontier.graph.path_forwards(value, target, &mut self.model.ground.effort).take(2).collect();
             if let [last] = rest[..] {
                 return self.end_of_path(frontier.graph, &[edge, last], start, 0).max(end);

@@ -52,7 +52,7 @@ pub(super) struct Frontier<'g> {
     /// What was owed before this search.
     pub old_debts: Vec<Debt>,
     pub labels: Vec<Label>,
-    pub by_node: Map<usize, SmallVec<[usize; 2]>>,
+    pub by_node: Map<usize, SmallVec<usize, 2>>,
     /// By estimate; the newest label first.
     pub queue: BinaryHeap<(Reverse<Ticks>, usize, Move)>,
     /// The label whose steps are on the timelines.
@@ -107,7 +107,7 @@ impl Search<'_> {
         let mut old = frontier.current.replace(label);
         let mut new = Some(label);
         let mut dropped = 0;
-        let mut path: SmallVec<[usize; 16]> = SmallVec::new();
+        let mut path: SmallVec<usize, 16> = SmallVec::new();
         // A label comes after its parent, so the later of two is not the other's ancestor.
         while old != new {
             if let Some(at) = old.filter(|_| old > new) {

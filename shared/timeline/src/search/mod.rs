@@ -22,7 +22,7 @@ mod route;
 
 use std::rc::Rc;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use crate::ids::{Fluent, JobId, Map, RobotId, StepId, VariableId};
 use crate::jobs::Job;
@@ -259,7 +259,8 @@ impl<'a> Search<'a> {
             return Some(graph);
         }
         let at_hand = [Some(self.terms.lead), helper].into_iter().chain(named).flatten();
-        let mut robots: SmallVec<[_; 4]> = owner.map_or_else(|| at_hand.collect(), |owner| smallvec![owner]);
+        let mut robots: SmallVec<_, 4> =
+            owner.map_or_else(|| at_hand.collect(), |owner| SmallVec::from([owner]));
         loop {
             robots.sort_unstable();
             robots.dedup();

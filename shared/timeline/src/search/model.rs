@@ -24,7 +24,7 @@ const MOST_NESTED: usize = 16;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Actors {
     /// In ascending order.
-    These(SmallVec<[RobotId; 4]>),
+    These(SmallVec<RobotId, 4>),
     /// One robot, on the way from one value to another.
     Alone(RobotId, [Fluent; 2]),
     All,
@@ -162,7 +162,7 @@ impl Model {
         self.mean_distances.insert(variable, 0);
         let actor = self.ground.variables.all[variable].robot.unwrap_or(actor);
         self.nested_means += 1;
-        let graph = self.graph(variable, Actors::These(SmallVec::from_elem(actor, 1)));
+        let graph = self.graph(variable, Actors::These(SmallVec::from([actor])));
         self.nested_means -= 1;
         let target = graph.as_ref().and_then(|graph| Some((graph, graph.values.get_index_of(&value)?)));
         let Some((graph, target)) = target else { return 0 };

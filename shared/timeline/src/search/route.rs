@@ -49,7 +49,7 @@ impl Search<'_> {
             .aims
             .iter()
             .filter_map(|aim| if let Aim::Variable(variable) = aim { Some(*variable) } else { None });
-        let mut robots: SmallVec<[_; 4]> = variables.chain([variable]).filter_map(robot_of).collect();
+        let mut robots: SmallVec<_, 4> = variables.chain([variable]).filter_map(robot_of).collect();
         robots.sort_unstable();
         robots.dedup();
         robots.len() <= MOST_ROBOTS + usize::from(self.liberties.uses_all_robots)
@@ -70,7 +70,7 @@ impl Search<'_> {
         variable: VariableId,
         frontier: &Frontier<'_>,
         want: Want,
-    ) -> SmallVec<[(Ticks, usize); 4]> {
+    ) -> SmallVec<(Ticks, usize), 4> {
         let node = |&(since, value): &(Ticks, Fluent)| {
             Some((since.max(0), frontier.graph.values.get_index_of(&value)?))
         };
@@ -78,7 +78,7 @@ impl Search<'_> {
             return self.timelines.value_of(variable, due).iter().filter_map(node).collect();
         }
         let history = self.timelines.history(variable);
-        let mut sources: SmallVec<_> = history.last().and_then(node).into_iter().collect();
+        let mut sources: SmallVec<_, _> = history.last().and_then(node).into_iter().collect();
         let is_own = self.model.ground.variables.all[variable].robot.is_some();
         if want.from < NEVER && !self.liberties.borrows_nothing && (self.terms.uses_own_gaps || !is_own) {
             for pair in history.windows(2).filter(|pair| pair[1].0 > want.from) {

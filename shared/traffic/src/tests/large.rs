@@ -15,8 +15,8 @@ fn crowded_grid(robots: usize) -> Problem {
     let pairs = Vec::from_iter(east.chain(south).filter(|&(a, b)| !is_wall(a) && !is_wall(b)));
     let mut places = Vec::from_iter((0..SIDE * SIDE).filter(|&place| !is_wall(place)));
     Random::new(0).shuffle(&mut places);
-    let worker = |own: &[usize]| Robot { stops: vec![stop(own[1]), stop(own[2])], ..robot(own[0], None) };
-    undirected(&pairs, places.chunks_exact(3).take(robots).map(worker).collect())
+    let worker = |own: &[usize; 3]| Robot { stops: vec![stop(own[1]), stop(own[2])], ..robot(own[0], None) };
+    undirected(&pairs, places.as_chunks::<3>().0.iter().take(robots).map(worker).collect())
 }
 
 #[test]

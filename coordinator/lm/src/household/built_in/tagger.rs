@@ -48,7 +48,7 @@ impl Tagger {
             let mut tokens = weights.vocabulary.tokens(&text[part.clone()]);
             tokens.truncate(MOST_TOKENS);
             let (ids, mut input) = (weights.vocabulary.framed(&tokens), Vec::new());
-            for (vector, id) in weights.alone(&ids).chunks_exact(WIDTH).zip(&ids) {
+            for (vector, id) in weights.alone(&ids).as_chunks::<WIDTH>().0.iter().zip(&ids) {
                 input.extend(
                     vector.iter().copied().chain(self.usage[*id].map(|log| 2.0 - f32::from(log) / 16.0)),
                 );
@@ -58,7 +58,7 @@ impl Tagger {
             let padded = [&padding[..], &relu(project.of(&input)), &padding].concat();
             let stacked: Vec<f32> = padded.windows(WINDOW).step_by(HIDDEN).flatten().copied().collect();
             let mut scores = classify.of(&relu(convolve.of(&stacked)));
-            for (token, shares) in tokens.iter().zip(scores.chunks_exact_mut(4).skip(1)) {
+            for (token, shares) in tokens.iter().zip(scores.as_chunks_mut::<4>().0.iter_mut().skip(1)) {
                 softmax(shares);
                 let span = part.start + token.letters.start..part.start + token.letters.end;
                 tags.push(Tag { span, requested: shares[1], unknown: shares[2], impossible: shares[3] });

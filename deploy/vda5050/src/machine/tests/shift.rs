@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use lamma_tiers::{Tier, in_both_tiers};
 use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 use super::model::{COLUMNS, FirstNode, Obstacle, SPACING, distance, spot};
 use super::{Bench, NODES, drive, neighbours, number, one_way, work};

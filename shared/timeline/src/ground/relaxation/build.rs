@@ -20,13 +20,13 @@ use crate::value::Range;
 /// The effort for an instance of an action, beside that for its conditions.
 const PER_INSTANCE: u64 = 4;
 
-type Needs = SmallVec<[NodeId; 4]>;
+type Needs = SmallVec<NodeId, 4>;
 
 /// A role in one context. Only one with conditions of an outcome's own has that template's number.
 type RoleKey = (SchemaId, usize, Option<usize>, Arguments);
 
 /// A simple condition in a form that can be hashed.
-type ConditionKey = SmallVec<[u64; 3]>;
+type ConditionKey = SmallVec<u64, 3>;
 
 fn key_of(condition: &Condition) -> ConditionKey {
     fn spell(number: &Number, words: &mut ConditionKey) {
@@ -200,15 +200,17 @@ impl Builder<'_> {
         join.parameters.retain(|parameter| !is_role(parameter.slot));
         join.atoms.retain(|atom| !template.roles.iter().any(|role| atom.mentions(role.slot)));
         let (mut bindings, left) = (Vec::new(), self.effort_left()?);
-        let is_complete =
-            join.extend(&Binding::from_elem(unbound(), template.schema.slots), &mut |binding| {
+        let is_complete = join.extend(
+            &Binding::from_iter(std::iter::repeat_n(unbound(), template.schema.slots)),
+            &mut |binding| {
                 bindings.push(binding.clone());
                 if bindings.len() as u64 * PER_INSTANCE > left {
                     ControlFlow::Break(())
                 } else {
                     ControlFlow::Continue(())
                 }
-            });
+            },
+        );
         is_complete.is_continue().then_some(())?;
         for binding in bindings {
             self.add_instance(template, binding);
@@ -222,7 +224,7 @@ impl Builder<'_> {
     fn add_instance(&mut self, template: &Template<'_>, mut binding: Binding) -> Option<()> {
         let schema = template.schema;
         let mut needs = self.needs(&template.conditions, &mut binding)?;
-        let mut roles: SmallVec<[(usize, NodeId); 2]> = SmallVec::new();
+        let mut roles: SmallVec<(usize, NodeId), 2> = SmallVec::new();
         for slot in 0..schema.parameters.len() {
             let Some(role) = template.roles.iter().find(|role| role.slot == slot) else {
                 needs.extend(self.occupation(schema, slot, binding[slot])?);
@@ -394,7 +396,7 @@ impl Builder<'_> {
                     if may_help {
                         self.effort_left()?;
                         self.note_refill(reader, (fluent, direction), node);
-                        self.link(Needs::from_elem(node, 1), reader, Source::Approach(fluent, direction));
+                        self.link(Needs::from([node]), reader, Source::Approach(fluent, direction));
                     }
                 }
             }

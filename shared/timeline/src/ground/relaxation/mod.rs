@@ -50,7 +50,7 @@ pub(crate) enum Node {
 
 /// Once all its needs are reached, its head is.
 pub(crate) struct Rule {
-    pub needs: SmallVec<[NodeId; 4]>,
+    pub needs: SmallVec<NodeId, 4>,
     pub head: NodeId,
     /// From the start of its step to the effect.
     pub delay: Ticks,
@@ -74,7 +74,7 @@ pub(crate) struct Action {
     pub schema: SchemaId,
     pub binding: Binding,
     /// The open slots, each with its node.
-    pub roles: SmallVec<[(usize, NodeId); 2]>,
+    pub roles: SmallVec<(usize, NodeId), 2>,
     /// What it does for good to fluents that are about no robot.
     pub changes: Vec<(Fluent, Direction)>,
     /// Whether other steps have to run during it.

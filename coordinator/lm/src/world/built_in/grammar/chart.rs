@@ -243,7 +243,7 @@ impl<'a> Chart<'a> {
         let rate = |mut edge: Edge| {
             self.work += 1000 + 10 * (edge.end - at);
             let phrase = Rc::new(Node::branch(label, at..edge.end, edge.nodes.clone()));
-            edge.cost += Some(&phrase).filter(|_| !self.is_exhausted()).and_then(|it| self.input.rate(it))?;
+            edge.cost += (!self.is_exhausted()).then_some(&phrase).and_then(|it| self.input.rate(it))?;
             Some(edge)
         };
         let edges = pruned(edges.into_iter().filter_map(rate).collect());
