@@ -32,12 +32,14 @@ pub struct Timing {
     pub literals: Vec<TimedLiteral>,
     /// Whether the world lets a robot's steps overlap wherever the actions permit it.
     pub overlapping_steps: bool,
+    /// Whether the world says that a unit of time is a second.
+    pub is_in_seconds: bool,
 }
 
 impl Timing {
     /// The table of these actions and literals.
     pub fn new(durative: Vec<DurativeAction>, literals: Vec<TimedLiteral>) -> Self {
-        Timing { durative, literals, overlapping_steps: false }
+        Timing { durative, literals, ..Timing::default() }
     }
 
     /// Whether the task is not temporal.

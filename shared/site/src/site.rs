@@ -1,5 +1,7 @@
 //! A checked site. Its parts refer to each other by index.
 
+use std::collections::BTreeMap;
+
 use crate::names::Label;
 
 /// The verb of a job that moves its object.
@@ -95,6 +97,10 @@ pub(crate) struct Job {
     pub after: Vec<usize>,
     pub earliest: Option<f64>,
     pub deadline: Option<f64>,
+    /// What makes it optional.
+    pub reward: Option<f64>,
+    /// Whether only `after` in `[work]` asks for it.
+    pub is_implied: bool,
 }
 
 impl Verb {
@@ -115,6 +121,19 @@ impl Site {
     /// Each robot with its kind.
     pub fn team(&self) -> impl Iterator<Item = (&Robot, &Kind)> {
         self.robots.iter().map(|robot| (robot, &self.kinds[robot.kind]))
+    }
+
+    /// For each job, those that must be done first.
+    pub(crate) fn predecessors(&self) -> Vec<Vec<usize>> {
+        let index = BTreeMap::from_iter(
+            self.jobs.iter().zip(0..).map(|(job, index)| ((job.verb, job.object), index)),
+        );
+        let mut before = Vec::new();
+        for job in &self.jobs {
+            let implied = self.verbs[job.verb].after.iter().map(|&verb| index[&(verb, job.object)]);
+            before.push(implied.chain(job.after.iter().copied()).collect());
+        }
+        before
     }
 
     /// The jobs of each verb.

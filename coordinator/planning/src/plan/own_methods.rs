@@ -55,6 +55,12 @@ pub struct OpenJob {
     /// The ids of the jobs that must be done before it. Its bids assume that they are.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub after: Vec<String>,
+    /// For a job that takes a crew: the robots that can fill each seat. `bids` has those of the first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub seats: Vec<Vec<String>>,
+    /// Only an optional job has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reward: Option<f64>,
     /// These are known only in a world with a recognised map.
     #[serde(flatten)]
     pub details: Option<JobDetails>,
@@ -105,9 +111,9 @@ pub struct AllocatorRequest {
 /// What an [`OwnAllocator`] answers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assignment {
-    /// For each job: one of the robots that have a bid for it and the job's position in that robot's list, or why it has
-    /// no robot.
-    pub jobs: Vec<Result<(String, usize), Withheld>>,
+    /// For each job: its robots, each with the job's position in that robot's list, or why it has none. They are one that
+    /// has a bid for it, or one for each seat in the order of the seats.
+    pub jobs: Vec<Result<Vec<(String, usize)>, Withheld>>,
     /// Whether each robot has to start its jobs in the order of its list.
     pub is_ordered: bool,
 }

@@ -210,7 +210,7 @@ mod tests {
 
     #[test]
     fn a_program_is_kept_and_one_that_has_ended_well_is_started_again() {
-        let expected = Ok(Assignment { jobs: vec![Ok(("r1".into(), 0))], is_ordered: false });
+        let expected = Ok(Assignment { jobs: vec![Ok(vec![("r1".into(), 0)])], is_ordered: false });
         assert_eq!(twice(&format!("read x; {ANSWER}")), [expected.clone(), expected]);
         let [first, second] = twice(&format!("read x; {ANSWER}; read x; echo tired >&2; exit 3"));
         assert!(first.is_ok());

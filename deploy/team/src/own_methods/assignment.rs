@@ -136,7 +136,7 @@ pub(super) fn read(line: &str, request: &AllocatorRequest) -> Result<Assignment,
         }
         for (position, id) in ids.iter().enumerate() {
             let job = by_id.get(id).ok_or_else(|| Nonsense::UnknownJob(excerpt(id)))?;
-            if chosen.insert(id, Ok((robot.clone(), position))).is_some() {
+            if chosen.insert(id, Ok(vec![(robot.clone(), position)])).is_some() {
                 return Err(Nonsense::Twice(described(job)));
             } else if !job.bids.contains_key(robot) {
                 return Err(Nonsense::NoBid { job: described(job), robot: robot.clone() });
@@ -183,8 +183,9 @@ mod tests {
             ["r1", "r2"].map(|name| OfferedRobot { name: name.into(), at: None, free_at: 0.0 }).into();
         let jobs = vec![job("j1", &["r1"]), job("j2", &["r1", "r2"])];
         let line = format!(r#"{{"type": "assignment", "robots": {lists}}}"#);
-        let shown =
-            |job: Result<(String, usize), Withheld>| job.map_or_else(|how| format!("{how:?}"), |it| it.0);
+        let shown = |job: Result<Vec<(String, usize)>, Withheld>| {
+            job.map_or_else(|how| format!("{how:?}"), |it| it[0].0.clone())
+        };
         read(&line, &AllocatorRequest { time: 0.0, robots, jobs, may_withhold: true })
             .map(|assignment| assignment.jobs.into_iter().map(shown).collect())
             .map_err(|nonsense| nonsense.to_string())

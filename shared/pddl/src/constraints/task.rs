@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Formula, metric};
-use crate::ast::Metric;
+use crate::ast::{Condition, Metric};
 use crate::durative::{Moment, TimedDomain};
 use crate::name::Name;
 use crate::timing::TimedProblem;
@@ -86,6 +86,17 @@ impl TaskConstraints {
     /// Whether the task has a preference of any kind.
     pub fn has_preferences(&self) -> bool {
         !self.in_actions.is_empty() || self.formulas.iter().any(|formula| !formula.preferences().is_empty())
+    }
+
+    /// Whether its preferences are *rewards*: each asks for one fact at the end, and the metric counts nothing else.
+    pub fn has_only_rewards(&self) -> bool {
+        let is_reward = |(_, _, formula): (_, _, &Formula)| {
+            formula.as_goal().is_some_and(|goal| matches!(goal.conjuncts()[..], [Condition::Atom(_)]))
+        };
+        self.has_preferences()
+            && self.in_actions.is_empty()
+            && self.formulas.iter().flat_map(Formula::preferences).all(is_reward)
+            && self.metric_with([]).is_some_and(|metric| metric.expression.functions().is_empty())
     }
 
     /// The plain metric of the plans with these violations.

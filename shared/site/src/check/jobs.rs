@@ -27,6 +27,7 @@ pub(super) fn read(table: &Table, verbs: &mut Verbs, places: &Table) -> Result<(
         }
         let mut job = new_job(label.clone(), verb, index, row.positive("takes")?, verbs)?;
         (job.earliest, job.deadline) = (row.positive_or_zero("earliest")?, row.positive("deadline")?);
+        job.reward = row.positive("reward")?;
         if let Some(first) = jobs.insert((verb, index), job) {
             return Err(row.error(format!("this job is already on {}", first.label.at.seen_from(&label.at))));
         }
@@ -78,7 +79,17 @@ fn new_job(label: Label, verb: usize, object: usize, takes: Option<f64>, verbs: 
         };
         return Err(label.at.error(format!("job `{}` has no duration; {advice}", label.text)));
     };
-    Ok(Job { label, verb, object, takes, after: Vec::new(), earliest: None, deadline: None })
+    Ok(Job {
+        label,
+        verb,
+        object,
+        takes,
+        after: Vec::new(),
+        earliest: None,
+        deadline: None,
+        reward: None,
+        is_implied: false,
+    })
 }
 
 /// Where a job says that its object is. A job may leave that to another job on the same object.
@@ -158,7 +169,10 @@ fn add_implied(jobs: &mut Jobs, objects: &mut Objects, verbs: &Verbs) -> Result<
             if !verb.stations.is_empty() {
                 locate(name, known, Location::Station, &label)?;
             }
-            jobs.insert((first, object), new_job(label, first, object, None, verbs)?);
+            jobs.insert(
+                (first, object),
+                Job { is_implied: true, ..new_job(label, first, object, None, verbs)? },
+            );
         }
         next += 1;
     }

@@ -8,7 +8,7 @@ use crate::error::{Result, list};
 use crate::site::{Location, Site};
 
 pub(super) fn check(site: &Site) -> Result<()> {
-    let before = predecessors(site);
+    let before = site.predecessors();
     let mut successors = vec![Vec::new(); site.jobs.len()];
     for (job, firsts) in before.iter().enumerate() {
         for &first in firsts {
@@ -43,18 +43,6 @@ pub(super) fn check(site: &Site) -> Result<()> {
         Some(stuck) => Err(cycle(site, &before, &waiting, stuck)),
         None => Ok(()),
     }
-}
-
-/// For each job, those that must be done first.
-fn predecessors(site: &Site) -> Vec<Vec<usize>> {
-    let index =
-        BTreeMap::from_iter(site.jobs.iter().zip(0..).map(|(job, index)| ((job.verb, job.object), index)));
-    let mut before = Vec::new();
-    for job in &site.jobs {
-        let implied = site.verbs[job.verb].after.iter().map(|&verb| index[&(verb, job.object)]);
-        before.push(implied.chain(job.after.iter().copied()).collect());
-    }
-    before
 }
 
 /// Follows waiting predecessors from a job that never became ready, until one repeats.

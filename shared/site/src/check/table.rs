@@ -39,7 +39,7 @@ pub(super) const WORK: Schema = Schema {
 pub(super) const JOBS: Schema = Schema {
     table: "jobs",
     noun: "job",
-    keys: &["at", "takes", "after", "earliest", "deadline", "from", "to", "weight"],
+    keys: &["at", "takes", "after", "earliest", "deadline", "reward", "from", "to", "weight"],
     most_rows: 100_000,
 };
 

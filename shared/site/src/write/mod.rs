@@ -1,5 +1,6 @@
 //! Writes the files of a site's world, with only the features that the site uses.
 
+mod goal;
 mod pddl;
 mod symbols;
 mod travel;
@@ -11,9 +12,10 @@ use std::path::Path;
 
 use lamma_world::domain_files;
 
+use self::goal::{Goal, final_place};
 use self::pddl::Pddl;
 use self::symbols::Symbols;
-use self::work::{ON_LOST, WorkWriter, result};
+use self::work::{ON_LOST, WorkWriter};
 use crate::moves::Network;
 use crate::names::Label;
 use crate::site::Site;
@@ -34,6 +36,10 @@ pub(crate) fn files(site: &Site, network: &Network, folder: &Path) -> Vec<(&'sta
         travel::write_tools(&mut pddl, site, &tools);
     }
     WorkWriter::write(&mut pddl, site, &mut symbols);
+    let goal = Goal::of(site, &symbols);
+    if !goal.penalties.is_empty() {
+        pddl.require(&[":preferences"]);
+    }
 
     let mut labels: Vec<(&Label, &str)> = Vec::new();
     labels.extend(site.places.iter().map(|place| (&place.label, "place")));
@@ -49,21 +55,10 @@ pub(crate) fn files(site: &Site, network: &Network, folder: &Path) -> Vec<(&'sta
     }
     let mut files = domain_files(folder, &pddl.domain(&symbols.types, &objects));
     files.extend([
-        ("problem.pddl", pddl.problem(&objects, &goal(site, &symbols))),
+        ("problem.pddl", pddl.problem(&objects, &goal)),
         ("world.toml", settings(site, labels.iter().map(|(label, _)| *label))),
     ]);
     files
-}
-
-fn goal(site: &Site, symbols: &Symbols) -> Vec<String> {
-    // Goals arrive object by object, in the order of the file.
-    let mut jobs = Vec::from_iter(&site.jobs);
-    jobs.sort_by_key(|job| (job.object, job.verb));
-    let mut goal = Vec::from_iter(jobs.into_iter().map(|job| result(site, symbols, job)));
-    for robot in &site.robots {
-        goal.extend(robot.end.map(|end| format!("(robot-at {} {})", robot.label.name, site.place_name(end))));
-    }
-    goal
 }
 
 fn settings<'a>(site: &Site, labels: impl Iterator<Item = &'a Label>) -> String {
@@ -77,6 +72,12 @@ fn settings<'a>(site: &Site, labels: impl Iterator<Item = &'a Label>) -> String 
     }
     for label in respelled {
         let _ = writeln!(text, "{} = [{}]", label.name, toml::Value::from(label.text.as_str()));
+    }
+    if site.robots.iter().any(|robot| robot.end.is_some()) {
+        text.push_str("\n[final_places]\n");
+    }
+    for robot in &site.robots {
+        text.extend(final_place(site, robot).map(|fact| format!("{} = \"{fact}\"\n", robot.label.name)));
     }
     text.push_str("\n[positions]\n");
     for place in &site.places {

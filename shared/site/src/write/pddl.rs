@@ -5,7 +5,10 @@ use std::fmt::Write;
 
 use indexmap::{IndexMap, IndexSet};
 
+use super::goal::Goal;
+
 const LINE_WIDTH: usize = 110;
+const METRIC: &str = "\n  ; The reward of the optional jobs that are left out.\n  (:metric minimize";
 
 #[derive(Default)]
 pub(super) struct Pddl {
@@ -132,15 +135,20 @@ impl Pddl {
         format!("{text}\n{})\n", self.actions.join("\n\n"))
     }
 
-    pub fn problem(&self, objects: &[(String, String)], goal: &[String]) -> String {
+    pub fn problem(&self, objects: &[(String, String)], goal: &Goal) -> String {
         let objects = typed(objects.iter().filter(|(name, _)| !self.constants.contains(name)));
         let init =
             String::from_iter(self.init.values().map(|items| wrapped(items.iter().map(String::as_str))));
-        let goal = wrapped(goal.iter().map(String::as_str));
+        let metric = match &goal.penalties[..] {
+            [] => String::new(),
+            [only] => format!("{METRIC} {only})"),
+            terms => format!("{METRIC} (+{}))", wrapped(terms.iter().map(String::as_str))),
+        };
+        let goal = wrapped(goal.parts.iter().map(String::as_str));
         format!(
             "; The places, robots and objects, and the initial state.\n(define (problem jobs) (:domain site)\n  \
              (:objects{objects})\n  (:init{init})\n  ; One fact for each job. An instruction or --goal takes the \
-             place of this goal.\n  (:goal (and{goal})))\n"
+             place of this goal.\n  (:goal (and{goal})){metric})\n"
         )
     }
 }

@@ -10,7 +10,7 @@ use crate::site::{Location, Site};
 /// The predicates and functions with fixed names.
 const FIXED: &str = "robot-at speed distance lane airway charge drain recharge-time charger-free rack-at \
                      change-time has-tool item-at carries weight payload carried-weight target-at station-free \
-                     may-pick-up may-put-down robot-free";
+                     may-pick-up may-put-down robot-free item-left";
 
 pub(super) struct Symbols {
     /// Each type with its supertype.

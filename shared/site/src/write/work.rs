@@ -1,4 +1,4 @@
-//! Writes one action for each verb, and two for `carry`.
+//! Writes one action for each verb, and up to three for `carry`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,6 +15,19 @@ const DROP_LOAD: &str = "  ; The simulator applies this action to a lost robot (
       (forall (?x - item ?p - place)
         (when (and (carries ?r ?x) (robot-at ?r ?p))
           (and (not (carries ?r ?x)) (item-at ?x ?p))))))";
+/// A robot that is lost at a load's destination does not deliver it after its deadline.
+const DROP_TIMED_LOAD: &str =
+    "  ; The simulator applies this action to a lost robot (see on_lost in world.toml).
+  (:action drop-load
+    :parameters (?r - robot)
+    :effect (and
+      (assign (carried-weight ?r) 0)
+      (forall (?x - item ?p - place)
+        (when (and (carries ?r ?x) (robot-at ?r ?p) (may-put-down ?x))
+          (and (not (carries ?r ?x)) (item-at ?x ?p))))
+      (forall (?x - item ?p - place)
+        (when (and (carries ?r ?x) (robot-at ?r ?p) (not (may-put-down ?x)))
+          (and (not (carries ?r ?x)) (item-left ?x ?p))))))";
 
 pub(super) struct WorkWriter<'a> {
     pddl: &'a mut Pddl,
@@ -147,7 +160,8 @@ impl<'a> WorkWriter<'a> {
             }
             to_load.push(over_all("(may-pick-up ?x)"));
         }
-        if offers.iter().any(|offer| offer.deadline.is_some()) {
+        let has_deadlines = offers.iter().any(|offer| offer.deadline.is_some());
+        if has_deadlines {
             self.pddl.predicate("may-put-down", "?x - item");
             for offer in &offers {
                 self.pddl.window("may-put-down", offer.object, None, offer.deadline);
@@ -168,22 +182,30 @@ impl<'a> WorkWriter<'a> {
                 at_end("(carries ?r ?x)"),
             ],
         };
-        let put_down = Action {
-            comment: "Unload one item.".into(),
-            name: "put-down".into(),
-            parameters,
-            duration,
-            conditions: to_unload,
-            effects: vec![
+        let unload = |name: &str, comment: &str, conditions: Vec<String>, position: &str| {
+            let effects = vec![
                 at_start("(not (carries ?r ?x))"),
                 at_end("(decrease (carried-weight ?r) (weight ?x))"),
-                at_end("(item-at ?x ?p)"),
-            ],
+                at_end(format!("({position} ?x ?p)")),
+            ];
+            let (parameters, duration) = (parameters.clone(), duration.clone());
+            Action { comment: comment.into(), name: name.into(), parameters, duration, conditions, effects }
+                .occupying(&["?r"])
         };
         self.pddl.action(pick_up.occupying(&["?r"]));
-        self.pddl.action(put_down.occupying(&["?r"]));
+        self.pddl.action(unload("put-down", "Unload one item.", to_unload, "item-at"));
+        if has_deadlines {
+            self.pddl.require(&[":negative-preconditions"]);
+            self.pddl.predicate("item-left", "?x - item ?p - place");
+            let comment = "Unload an item that is too late. This never delivers it.";
+            let mut name = String::from("set-down");
+            while site.verbs.iter().any(|verb| verb.label.name == name) {
+                name.push_str("-late");
+            }
+            self.pddl.action(unload(&name, comment, vec![at_start("(carries ?r ?x)")], "item-left"));
+        }
         self.pddl.require(&[":conditional-effects"]);
-        self.pddl.verbatim_action(DROP_LOAD);
+        self.pddl.verbatim_action(if has_deadlines { DROP_TIMED_LOAD } else { DROP_LOAD });
     }
 
     /// The verb's jobs, followed by the other objects of their types, so that "wash every panel" can include a panel

@@ -38,7 +38,7 @@ impl OwnAllocator for Dispatcher {
             self.offered.lock().unwrap().push((job.goal[0].clone(), job.arrived));
             match &self.unwanted {
                 Some((goal, withheld)) if *goal == job.goal[0] => Err(*withheld),
-                _ => free.next().map(|robot| (robot.name.clone(), 0)).ok_or(Withheld::Deferred),
+                _ => free.next().map(|robot| vec![(robot.name.clone(), 0)]).ok_or(Withheld::Deferred),
             }
         };
         Ok(Assignment { jobs: request.jobs.iter().map(decide).collect(), is_ordered: false })

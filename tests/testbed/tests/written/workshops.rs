@@ -192,7 +192,7 @@ impl OwnAllocator for FirstCome {
         for (position, job) in request.jobs.iter().enumerate() {
             let (robot, bid) = job.bids.iter().min_by(|a, b| free[a.0].total_cmp(&free[b.0])).unwrap();
             *free.get_mut(robot).unwrap() += bid - waits[robot];
-            jobs.push(Ok((robot.clone(), position)));
+            jobs.push(Ok(vec![(robot.clone(), position)]));
         }
         Ok(Assignment { jobs, is_ordered: true })
     }

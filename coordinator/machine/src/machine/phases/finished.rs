@@ -124,6 +124,7 @@ impl Coordinator {
             reason,
             metrics: self.metrics(kind, &goal),
             goal,
+            jobs: Vec::new(),
             understood: self.understood_result(),
             plan: self.plan_result(),
             time_ms,

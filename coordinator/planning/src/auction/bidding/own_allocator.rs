@@ -251,7 +251,8 @@ impl Market<'_> {
                 let earlier = self.exchange.assigned_count();
                 for (lot, choice) in lots.iter().zip(chosen.jobs) {
                     let decision = match choice {
-                        Ok((robot, position)) => {
+                        Ok(robots) => {
+                            let (robot, position) = robots[0].clone();
                             let Some(member) = self.model.member(&Name::new(robot)) else { continue };
                             Ok(Assigned { member, turn: chosen.is_ordered.then_some(earlier + position) })
                         }
@@ -271,6 +272,8 @@ impl Market<'_> {
             arrived: thousandths(self.request.arrived.get(&subgoal.id).copied().unwrap_or(0.0)),
             carried: false,
             after: Vec::new(),
+            seats: Vec::new(),
+            reward: None,
             id: job_id(lot),
             goal: self.task.lots[lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
             bids: bids

@@ -2,6 +2,7 @@
 
 mod details;
 mod deviation;
+mod jobs;
 mod tidy;
 
 use serde::{Deserialize, Serialize};
@@ -10,6 +11,7 @@ pub use super::reading::Reading;
 pub use details::{Declined, Details, Origin, PlanDetails, UnderstoodDetails};
 pub use deviation::MemberLoss;
 pub use deviation::{Deviation, DeviationCode};
+pub use jobs::{JobResult, JobState};
 pub use tidy::{LeftFact, TidyResult};
 
 /// How a run ended.
@@ -54,6 +56,9 @@ pub struct RunResult {
     pub reason: Option<String>,
     /// The goal and what is missing of it.
     pub goal: GoalResult,
+    /// Each job of the goal, without implied jobs and final places. Empty in stored results that have none.
+    #[serde(default)]
+    pub jobs: Vec<JobResult>,
     /// What was understood.
     pub understood: UnderstoodResult,
     /// SR, GCR, Exe, RU, Eff; the last two only after success.
@@ -232,6 +237,7 @@ impl RunResult {
             outcome,
             reason: Some(reason.into()),
             goal: GoalResult::default(),
+            jobs: Vec::new(),
             understood: UnderstoodResult::default(),
             metrics: Metrics { exe: 1.0, ..Metrics::default() },
             plan: PlanResult::default(),

@@ -1,0 +1,31 @@
+//! What has become of each job of a run.
+
+use serde::{Deserialize, Serialize};
+
+/// A row of [`RunResult::jobs`](super::RunResult::jobs). Times are logical.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct JobResult {
+    /// Such as `treat victim3`.
+    pub name: String,
+    pub state: JobState,
+    /// Those that have done it: a whole crew, or all that have carried its load.
+    pub robots: Vec<String>,
+    /// Of its first and its last step, without the way there. `None` unless steps have done it.
+    pub start: Option<f64>,
+    pub end: Option<f64>,
+    pub arrived: f64,
+    pub deadline: Option<f64>,
+    pub reward: Option<f64>,
+    /// Why it was not done.
+    pub reason: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JobState {
+    Done,
+    /// It is required, and was not done.
+    Missed,
+    /// It is optional, and was not done.
+    Skipped,
+}
