@@ -3,6 +3,7 @@
 //! Internal to lamma. `lamma-coordinator` re-exports what users may rely on.
 
 pub mod auction;
+pub mod central;
 pub mod conduct;
 pub mod mission;
 pub mod operations;

@@ -14,8 +14,8 @@ use lamma_pddl::{
 use lamma_world::{drop_undeclared_numbers, has_hidden_state, removes_robot};
 use serde_json::Value;
 
-use crate::constrained_task::{ConstrainedTask, SearchTask, WrittenTask};
 use crate::error::{Failure, diagnostics};
+use lamma_planning::central::constrained_task::{ConstrainedTask, SearchTask, WrittenTask};
 
 /// A planning task, with its hard constraints compiled into it.
 pub struct PddlTask {

@@ -1,7 +1,7 @@
 //! Assigns jobs to robots and sequences their operations. Internal to lamma, and no interface.
 //!
-//! The scheduler knows nothing of PDDL. Jobs that have an order, a crew or a set-up form a *project*, whose search prices
-//! waiting. For other jobs, ruin and recreate builds routes as if robots never waited for each other. Where they share
+//! The scheduler knows nothing of PDDL. Jobs that have an order, a crew, a set-up or a reward form a *project*, whose search prices
+//! waiting, and chooses among the jobs if time is short. For other jobs, ruin and recreate builds routes as if robots never waited for each other. Where they share
 //! resources or hand work over, simulated annealing then improves the routes and the order on each resource together.
 //!
 //! Effort is counted and the random numbers have a fixed seed, so a problem always gives the same schedule.
@@ -41,9 +41,23 @@ use model::Model;
 
 /// The best schedule that is found, with the jobs that fit nowhere left out.
 pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
-    if project::is_project(problem) {
+    if project::is_project(problem) || project::is_overloaded(problem, effort) {
         return project::solve(problem, effort);
     }
+    let schedule = solve_independent(problem, effort)?;
+    // Only the search of a project exchanges jobs for those that are left out.
+    let could_fit = |&job: &JobId| !problem.jobs[job].recipes.is_empty();
+    if project::may_choose(problem)
+        && schedule.left_out.iter().any(could_fit)
+        && let Ok(other) = project::solve(problem, effort)
+        && other.left_out.len() < schedule.left_out.len()
+    {
+        return Ok(other);
+    }
+    Ok(schedule)
+}
+
+fn solve_independent(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
     let model = Model::new(problem);
     let mut random = Random::new(effort.seed);
     let mut routes = ruin_recreate::search(&model, effort, &mut random).ok_or(NoSchedule::ImpossibleRoute)?;

@@ -154,6 +154,46 @@ pub struct Job {
     pub recipes: Vec<Recipe>,
     /// The jobs that end before it starts. It is left out if one of them is.
     pub after: Vec<JobId>,
+    /// The jobs whose first operations come before its own, if they are done at all.
+    pub follows: Vec<JobId>,
+    /// What leaving it out costs.
+    pub worth: Worth,
+}
+
+/// What a job is done for. By default it is required.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Worth {
+    /// An optional job never takes the place of a required one.
+    pub is_optional: bool,
+    /// What it earns.
+    pub reward: f64,
+}
+
+impl Worth {
+    /// Of a job that is done only for the sake of those after it.
+    pub const IMPLIED: Worth = Worth { is_optional: true, reward: 0.0 };
+}
+
+/// What a schedule forgoes. It counts before the objective, and less is better.
+#[derive(Clone, Copy, Debug, Default, PartialEq, PartialOrd)]
+pub struct Loss {
+    /// The number of required jobs.
+    pub required: usize,
+    /// The sum of the rewards.
+    pub reward: f64,
+}
+
+impl Problem {
+    /// What leaving out these jobs forgoes.
+    pub fn loss(&self, left_out: impl IntoIterator<Item = JobId>) -> Loss {
+        let mut loss = Loss::default();
+        for job in left_out {
+            let worth = self.jobs[job].worth;
+            loss.required += usize::from(!worth.is_optional);
+            loss.reward += worth.reward;
+        }
+        loss
+    }
 }
 
 /// One way to do a job.

@@ -18,7 +18,7 @@ pub(crate) fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) ->
     let robot = Robot::at(0, Site(1));
     let job = |operations| {
         let subjob = Subjob { modes: vec![Mode { group: 0, operations }], ..Subjob::default() };
-        Job { recipes: vec![Recipe { subjobs: vec![subjob], is_crew: false }], after: Vec::new() }
+        Job { recipes: vec![Recipe { subjobs: vec![subjob], is_crew: false }], ..Job::default() }
     };
     Problem {
         robots: vec![robot; robots],

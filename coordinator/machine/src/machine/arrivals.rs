@@ -3,6 +3,7 @@
 //! The simulator pauses at each arrival, and the coordinator opens an epoch and repairs its plan, as after a fault. A team
 //! without work gets an empty plan, in which the simulator's clock runs on to the next arrival.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
 use lamma_planner::{GroundCondition, WorldState};
@@ -38,6 +39,15 @@ impl Coordinator {
 
     fn subgoals(&self) -> &[Subgoal] {
         self.mission.understanding.as_ref().map_or(&[], |mission| &mission.subgoals)
+    }
+
+    /// The time at which each fact of the goal arrives.
+    pub(crate) fn arrival_times(&self) -> BTreeMap<String, f64> {
+        let mut times = BTreeMap::new();
+        for (subgoal, time) in self.subgoals().iter().zip(&self.arrivals.times) {
+            times.extend(subgoal.goal.conjuncts().into_iter().map(|fact| (fact.to_string(), time.units())));
+        }
+        times
     }
 
     /// Whether any sub-goal arrives after the start.
@@ -98,6 +108,10 @@ impl Coordinator {
             // The restoring steps need an auction, and a goal that holds adds no others.
             open.extend((0..self.arrivals.times.len()).find(|&subgoal| self.has_arrived(subgoal)));
         }
+        // While further goals are to come, a robot is as well placed where it is.
+        if self.next_arrival().is_none() && !(open.is_empty() && self.are_at_final_places(&request.state)) {
+            open.extend(self.final_subgoals().map(|(subgoal, _)| subgoal));
+        }
         if open.is_empty() {
             return self.stand_by();
         }
@@ -108,7 +122,8 @@ impl Coordinator {
         }
         let arrival =
             |&subgoal: &usize| (self.subgoals()[subgoal].id.clone(), self.arrivals.times[subgoal].units());
-        request.arrived = auctioned.iter().map(arrival).collect();
+        request.arrived =
+            auctioned.iter().filter(|&&it| it < self.arrivals.times.len()).map(arrival).collect();
         request.minimises_service = self.options.objective == Objective::Metric;
         self.arrivals.auctioned = auctioned;
         // However many goals are still to come, their quick repairs must fit into the time limit.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use lamma_pddl::ast::{Condition, Metric};
 use lamma_pddl::{Formula, Name, Phase, TaskConstraints, parse_constraint};
 use lamma_planner::{Instance, Monitor, Monitors, Snapshot, WorldState};
+use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::bans::preferences;
 use lamma_planning::plan::constraints::judge;
 use lamma_planning::plan::request::{ActiveConstraints, Request};
@@ -107,6 +108,22 @@ impl Coordinator {
             Some((Condition::And(parts.cloned().collect()), *prices.get(name)?))
         };
         preferred.iter().filter_map(optional).collect()
+    }
+
+    /// Whether the preferences are the rewards of jobs with durations, among which the scheduler chooses.
+    pub(crate) fn has_timed_rewards(&self) -> bool {
+        !self.timing.is_empty() && self.constraints.has_only_rewards()
+    }
+
+    /// The facts that have rewards, if the mission is the problem's own goal.
+    pub(crate) fn rewards(&self, state: &WorldState) -> Vec<(Condition, f64)> {
+        let is_own_goal = self.bans().iter().any(Ban::is_preference) || self.options.given_plan.is_some();
+        if !is_own_goal || !self.constraints.has_only_rewards() {
+            return Vec::new();
+        }
+        let prices = self.constraints.prices();
+        let all = self.monitors(state).preferences(self.snapshot_of(state));
+        all.iter().filter_map(|it| Some((it.formula.as_goal()?, *prices.get(&it.name)?))).collect()
     }
 
     /// Of the states so far, or of the plan where that is not carried out.

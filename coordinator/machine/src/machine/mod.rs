@@ -15,7 +15,9 @@ mod delays;
 mod deviations;
 mod discoveries;
 mod drive;
+mod final_places;
 mod given;
+mod jobs;
 mod loss;
 mod memory;
 mod milestones;
@@ -36,8 +38,11 @@ pub mod tally;
 mod withheld;
 pub mod work;
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 use lamma_pddl::ast::Metric;
 use lamma_pddl::{Hidden, TaskConstraints, Timing};
 use lamma_planner::MakespanLimits;
@@ -110,6 +115,8 @@ pub struct Coordinator {
     metric: Option<Metric>,
     constraints: Arc<TaskConstraints>,
     hidden: Arc<Hidden>,
+    /// By robot.
+    final_places: BTreeMap<Name, Condition>,
     arrivals: arrivals::Arrivals,
     care: conduct::Care,
     objects: objects::Objects,
@@ -144,6 +151,7 @@ impl Coordinator {
             metric: None,
             constraints: Arc::default(),
             hidden: Arc::default(),
+            final_places: BTreeMap::new(),
             arrivals: arrivals::Arrivals::default(),
             care: conduct::Care::default(),
             objects: objects::Objects::default(),

@@ -24,8 +24,8 @@ impl Coordinator {
                 untold.insert(reason);
             }
         }
-        // Several parts may have the same reason, which is told once.
-        for part in left_out.iter().filter(|part| untold.insert(part.why.clone())) {
+        // Several parts may have the same reason, which is told once. The result lists the optional ones.
+        for part in left_out.iter().filter(|part| !part.is_optional && untold.insert(part.why.clone())) {
             self.event(EventKind::Note, format!("left out: {}", part.why));
         }
         if deferred > 0 {

@@ -11,6 +11,7 @@ pub mod alone;
 mod bidding;
 mod given;
 pub mod inspect;
+mod lateness;
 mod offers;
 mod pipeline;
 mod project;

@@ -15,22 +15,23 @@ pub(super) struct Project<'a> {
     pub tooling: Tooling<'a>,
 }
 
-/// Whether the scheduler is free to choose the robots for the least time, and they need no lift.
+/// Whether the scheduler knows all facts and plans for the least time, and the robots need no lift.
 fn suits_a_project(request: &Request, analysis: &Analysis<'_>) -> bool {
-    let is_plain = request.allocator.is_none() && request.uncertainty.is_none();
-    is_plain && analysis.map.vehicles.is_empty() && analysis.model.objective.is_makespan()
+    request.uncertainty.is_none()
+        && analysis.map.vehicles.is_empty()
+        && analysis.model.objective.is_makespan()
 }
 
 fn needs_router(analysis: &Analysis<'_>) -> bool {
     analysis.map.has_traffic() || analysis.map.has_poses()
 }
 
-/// Whether the scheduler's times are also those of the plan.
+/// Whether the scheduler's times and choices are also those of the plan.
 pub(super) fn is_unrouted(request: &Request, analysis: &Analysis<'_>) -> bool {
-    suits_a_project(request, analysis) && !needs_router(analysis)
+    suits_a_project(request, analysis) && !needs_router(analysis) && request.allocator.is_none()
 }
 
-/// `None` if the jobs have no order, crew or set-up, or if the world has what the search of a project lacks.
+/// `None` if the jobs have no order, crew, set-up or reward, or if the world has what the search of a project lacks.
 pub(super) fn project<'a>(
     market: &Market<'_>,
     analysis: &Analysis<'a>,
@@ -42,7 +43,12 @@ pub(super) fn project<'a>(
         return None;
     }
     let (state, given) = (analysis.world.state, goals.iter().map(|goal| goal.lot.clone()).collect());
-    let jobs = table(model, state, &request.subgoals, given, Division::All);
+    // The user's allocator assigns lots, and these are divided already.
+    let division = if request.allocator.is_some() { Division::Ordered } else { Division::All };
+    let jobs = table(model, state, &request.subgoals, given, division);
+    if request.allocator.is_some() && jobs.len() > lots.len() {
+        return None;
+    }
     // A part of a divided lot may hold already. No job comes after such a part.
     let mut numbers = Vec::new();
     let mut project = Project { lots: Vec::new(), goals: Vec::new(), tooling: Tooling::default() };
@@ -55,14 +61,19 @@ pub(super) fn project<'a>(
     }
     for (job, goal) in jobs.into_iter().filter(|job| !job.lot.holds(model, state)).zip(&mut project.goals) {
         goal.after = job.after.iter().map(|&other| numbers[other]).collect();
-        (goal.given, goal.is_implied) = (job.given, job.is_implied);
+        (goal.given, goal.worth) = (job.given, market.task.worth(&job.lot));
     }
     project.tooling = planned_tooling(analysis, &project.goals);
     let crews = crew_actions(model);
     let has_crews = project.goals.iter().any(|goal| needs_crew(model, &crews, goal));
     let has_order = project.goals.iter().any(|goal| !goal.after.is_empty());
     // The router lets a robot wait for the end of another's step, but cannot have two begin together.
-    let is_project =
-        if has_crews { !needs_router(analysis) } else { has_order || !project.tooling.actions.is_empty() };
+    let is_project = if has_crews {
+        !needs_router(analysis)
+    } else {
+        has_order
+            || !project.tooling.actions.is_empty()
+            || project.goals.iter().any(|goal| goal.worth.is_optional)
+    };
     is_project.then_some(project)
 }

@@ -20,6 +20,7 @@ use lamma_structure::{Finding, JobId, RobotId};
 
 use super::bidding::exchange::Stage;
 use super::bidding::market::{BidRecord, Market};
+use super::lateness::{GivenUp, Reasons, set_loads_down};
 use super::project::{Project, is_unrouted, project};
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Tooling,
@@ -63,6 +64,8 @@ struct Tender<'a, 'm> {
     bid_records: Vec<BidRecord>,
     /// Jobs that have only bids which the scheduler cannot represent.
     unfit: BTreeMap<JobId, Unfit>,
+    /// Jobs whose bids fit no time window.
+    without_time: BTreeSet<JobId>,
     /// Jobs that were planned centrally.
     central: BTreeSet<JobId>,
     /// The robots that have been sent a call.
@@ -89,32 +92,69 @@ pub(super) async fn hold(
     kept: &[KeptStep],
     countdown: Countdown,
 ) -> Result<(), Unfit> {
-    let state = market.draft.state.clone();
-    let mut analysis = Analysis::new(market.request, market.model, &state, &market.task.lots)?;
-    let (lots, goals) = jobs(market, &analysis, lots);
-    let mut failure = None;
-    if let Some(Project { lots, goals, tooling }) = project(market, &analysis, &lots, &goals) {
-        (analysis.is_project, analysis.tooling) = (true, tooling);
-        match Box::pin(award(market, &analysis, (&lots, &goals), ending, kept, countdown)).await {
-            // Whole bids may still serve, as where a job is handed over.
-            Err(unfit) => failure = Some(unfit),
-            done => return done,
+    let mut given_up = GivenUp::default();
+    loop {
+        let state = market.draft.state.clone();
+        let mut analysis = Analysis::new(market.request, market.model, &state, &market.task.lots)?;
+        let (lots, mut goals) = jobs(market, &analysis, lots);
+        given_up.mark(market, &mut goals);
+        let late = goals.iter().filter(|goal| goal.is_given_up).map(|goal| &goal.lot);
+        if market.request.scope == Scope::BestEffort && set_loads_down(market, late) {
+            continue;
         }
-        (analysis.is_project, analysis.tooling) = (false, Tooling::default());
+        let (mut failure, mut awarded) = (None, None);
+        if let Some(Project { lots, mut goals, tooling }) = project(market, &analysis, &lots, &goals) {
+            (analysis.is_project, analysis.tooling) = (true, tooling);
+            given_up.mark(market, &mut goals);
+            match Box::pin(award(
+                market,
+                &analysis,
+                (&lots, &goals),
+                ending,
+                kept,
+                (countdown, &mut given_up),
+            ))
+            .await
+            {
+                Ok(done) => awarded = Some(done),
+                Err(late @ Unfit::Late { .. }) => return Err(late),
+                // Whole bids may still serve, as where a job is handed over.
+                Err(unfit) => failure = Some(unfit),
+            }
+            (analysis.is_project, analysis.tooling) = (false, Tooling::default());
+        }
+        let awaits_another = |&lot: &usize| market.awaited_by(lot).any(|other| lots.contains(&other));
+        let awarded = match awarded {
+            Some(done) => done,
+            None if lots.iter().any(awaits_another) => return Err(failure.unwrap_or(Unfit::InvalidPlan)),
+            None => {
+                Box::pin(award(market, &analysis, (&lots, &goals), ending, kept, (countdown, &mut given_up)))
+                    .await
+                    .map_err(|unfit| failure.unwrap_or(unfit))?
+            }
+        };
+        if awarded == Awarded::All {
+            return Ok(());
+        }
     }
-    let awarded = Box::pin(award(market, &analysis, (&lots, &goals), ending, kept, countdown)).await;
-    awarded.map_err(|unfit| failure.unwrap_or(unfit))
 }
 
-/// [`hold`] for these jobs, each with its lot. The market stays as it is if this fails.
+#[derive(Clone, Copy, PartialEq)]
+enum Awarded {
+    All,
+    /// A job has been given up whose load is on board. The others are scheduled once that is set down.
+    NotYet,
+}
+
+/// [`hold`] for these jobs, each with its lot. The market stays as it is unless all are awarded.
 async fn award(
     market: &mut Market<'_>,
     analysis: &Analysis<'_>,
     (lots, goals): (&[usize], &[Goal]),
     ending: &[usize],
     kept: &[KeptStep],
-    countdown: Countdown,
-) -> Result<(), Unfit> {
+    (countdown, given_up): (Countdown, &mut GivenUp),
+) -> Result<Awarded, Unfit> {
     let (request, model) = (market.request, market.model);
     let setup = unplanned_setup(analysis, goals);
     // The user's allocator must get a bid from every robot that can do a job, whatever its state.
@@ -128,19 +168,42 @@ async fn award(
         setup.is_none() && analysis.map.vehicles.is_empty() && tender.catalogue.has_only_plain_jobs();
     let mut frame = tender.frame(lots, ending)?;
     tender.market.assign_jobs(&mut tender.catalogue, lots, &frame.deadlines);
-    frame.turns =
-        lots.iter().map(|&lot| market.turn(lot).zip(analysis.robot_of(market.assignee(lot)?))).collect();
+    let mut notes = Vec::new();
+    if analysis.is_project {
+        (frame.follows, notes) = market.listed_order(lots, &frame.order);
+    } else {
+        frame.turns =
+            lots.iter().map(|&lot| market.turn(lot).zip(analysis.robot_of(market.assignee(lot)?))).collect();
+    }
     market.exchange.enter(Stage::Planning).await;
     let mut budget = Budget::new(request, countdown, market.task.cancel);
     if request.replanning.is_none() && (!kept.is_empty() || analysis.has_arrivals) {
         budget.factor *= repair_share(request.uncertainty.as_deref(), goals.len());
     }
     let mut solution = solve(&mut tender.catalogue, &frame, budget)?;
+    let mut reasons = tender.reasons(&solution, lots, given_up);
+    if request.scope == Scope::Everything {
+        refuse_lateness(goals, &reasons)?;
+    }
+    for &job in &solution.stuck {
+        let why = || {
+            LeftOut::new(
+                format!("{} fits into no robot's route", market.task.job_name(&goals[job].lot)),
+                false,
+            )
+        };
+        given_up.insert(&goals[job].lot, reasons.remove(&job).unwrap_or_else(why));
+    }
+    if !solution.stuck.is_empty() {
+        return Ok(Awarded::NotYet);
+    }
     let (steps, end) = (std::mem::take(&mut solution.steps), std::mem::take(&mut solution.end));
     let trial = market.draft.trial_of(model, steps, end).ok_or(Unfit::InvalidPlan)?;
     let is_confirmed = tender.confirm(&solution).await;
     let is_open = |job: &JobId| {
-        !goals[*job].lot.holds(model, &trial.state) && tender.market.withheld(lots[job.0]).is_none()
+        !goals[*job].lot.holds(model, &trial.state)
+            && tender.market.withheld(lots[job.0]).is_none()
+            && !reasons.contains_key(job)
     };
     let unscheduled = tender.unscheduled(&Vec::from_iter(JobId::all(goals.len()).filter(is_open)));
     let mut records: BTreeMap<usize, BidRecord> = BTreeMap::new();
@@ -158,11 +221,21 @@ async fn award(
         market.bid_records[lot] = record;
     }
     market.leave_out_withheld(lots);
+    market.task.notes.extend(notes);
+    for (job, reason) in reasons {
+        // An implied job that has no lot of its own is missed only through the jobs after it.
+        if !goals[job].lot.is_implied || market.task.lots[lots[job]].is_implied {
+            market.task.left_out.entry(lots[job]).or_insert(reason);
+            market.passed_over.insert(lots[job]);
+        }
+    }
     if request.scope == Scope::BestEffort && !model.timing.literals.is_empty() {
-        for lot in solution.left_out.iter().map(|&job| lots[job]) {
+        // A window that is no job's own, such as a place's opening hours, may be the cause too.
+        let is_own_fault = |job: &&JobId| !goals[**job].lot.is_implied && goals[**job].after.is_empty();
+        for lot in solution.left_out.iter().filter(is_own_fault).map(|&job| lots[job]) {
             let text = market.task.text(&market.task.lots[lot]);
             let why = format!("no schedule was found that achieves {text} on time");
-            market.task.left_out.insert(lot, LeftOut { why, proved: false });
+            market.task.left_out.entry(lot).or_insert(LeftOut::new(why, false));
         }
     }
     market.unscheduled = market.unscheduled.take().or(unscheduled);
@@ -173,7 +246,17 @@ async fn award(
     market.is_scheduled = true;
     market.scheduled_steps += trial.steps.len();
     market.draft.append(trial);
-    Ok(())
+    Ok(Awarded::All)
+}
+
+/// Fails if time is the reason for which a required job is left out.
+fn refuse_lateness(goals: &[Goal], reasons: &BTreeMap<JobId, LeftOut>) -> Result<(), Unfit> {
+    let missed = reasons.iter().filter(|(job, _)| !goals[**job].worth.is_optional).map(|(_, reason)| reason);
+    let missed = Vec::from_iter(missed);
+    if missed.is_empty() {
+        return Ok(());
+    }
+    Err(Unfit::Late { why: LeftOut::refusal(&missed), is_proved: missed.iter().any(|it| it.proved) })
 }
 
 fn count_groups(catalogue: &Catalogue<'_>) -> usize {
@@ -284,6 +367,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             catalogue,
             bid_records: vec![BidRecord::default(); goals.len()],
             unfit: BTreeMap::new(),
+            without_time: BTreeSet::new(),
             central: BTreeSet::new(),
             asked: BTreeSet::new(),
             still_works: OnceLock::new(),
@@ -296,6 +380,28 @@ impl<'a, 'm> Tender<'a, 'm> {
 
     fn without_recipe(&self) -> Vec<JobId> {
         JobId::all(self.bid_records.len()).filter(|&job| !self.catalogue.has_recipe(job)).collect()
+    }
+
+    fn is_too_late(&self, job: JobId) -> bool {
+        self.catalogue.goals[job].is_given_up || self.without_time.contains(&job)
+    }
+
+    /// Why jobs are left out, where the cause is time or their worth. `lots` is by job.
+    fn reasons(
+        &mut self,
+        solution: &Solution,
+        lots: &[usize],
+        given_up: &GivenUp,
+    ) -> BTreeMap<JobId, LeftOut> {
+        let left_out = BTreeSet::from_iter(solution.left_out.iter().copied().chain(self.without_recipe()));
+        let open = JobId::all(lots.len()).filter(|&job| left_out.contains(&self.catalogue.doer(job)));
+        let open = BTreeSet::from_iter(open);
+        let explained =
+            Vec::from_iter(open.iter().copied().filter(|&job| self.market.withheld(lots[job]).is_none()));
+        let Tender { market, catalogue, without_time, unfit, .. } = self;
+        let unfit = unfit.keys().copied().collect();
+        let mut reasons = Reasons { market, catalogue, given_up, without_time, unfit, open, proofs: 0 };
+        explained.into_iter().filter_map(|job| Some((job, reasons.of(job)?))).collect()
     }
 
     /// Why a job is not scheduled.
@@ -357,6 +463,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         let mut chains = self.catalogue.kept_chains(kept);
         let (carried, mut others): (Vec<JobId>, Vec<JobId>) =
             JobId::all(self.bid_records.len()).partition(|&job| self.catalogue.carriers[job].is_some());
+        others.retain(|&job| !self.is_too_late(job));
         if self.skips_held_loads {
             others.retain(|&job| !self.catalogue.has_absent_carrier(job, &self.market.request.available));
         }
@@ -394,7 +501,8 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
         self.check_fit()?;
         // Fails if no job has a recipe, except in traffic: there the router still brings robots to their final places.
-        let open = self.without_recipe();
+        let mut open = self.without_recipe();
+        open.retain(|&job| !self.is_too_late(job) && !self.catalogue.goals[job].worth.is_optional);
         match open.first() {
             Some(&job)
                 if open.len() == self.bid_records.len() && !self.catalogue.analysis.map.has_traffic() =>
@@ -527,6 +635,11 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn enter(&mut self, job: JobId, chain: Chain) {
         match self.catalogue.add(job, chain) {
             Ok(()) => drop(self.unfit.remove(&job)),
+            Err(Unfit::NoMode { .. })
+                if self.market.task.deadline(&self.catalogue.goals[job].lot).is_some() =>
+            {
+                self.without_time.insert(job);
+            }
             Err(unfit) if !self.catalogue.has_recipe(job) => drop(self.unfit.insert(job, unfit)),
             Err(_) => {}
         }
@@ -553,7 +666,8 @@ impl<'a, 'm> Tender<'a, 'm> {
         for &job in jobs.iter().rev() {
             if self.check_fit().is_err() {
                 return;
-            } else if self.catalogue.has_recipe(job) || self.unfit.contains_key(&job) {
+            } else if self.catalogue.has_recipe(job) || self.unfit.contains_key(&job) || self.is_too_late(job)
+            {
                 continue;
             }
             let (each, all) = self.catalogue.coalitions(job);
@@ -615,7 +729,8 @@ impl<'a, 'm> Tender<'a, 'm> {
         Ok(Frame {
             is_final: is_unrouted(request, analysis) && !request.is_provisional(),
             order: self.catalogue.order(),
-            is_implied: self.catalogue.goals.iter().map(|goal| goal.is_implied).collect(),
+            worths: self.catalogue.worths(),
+            follows: Vec::new(),
             changeovers: self.catalogue.changeovers()?,
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request),
             ready: analysis.members.iter().map(ready).collect(),

@@ -3,12 +3,17 @@
 //! `MissionSpec` is what the readers of instructions produce and what planning takes. A *ban* is a prohibition or a
 //! constraint.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
 pub use lamma_lm::Extent;
 use lamma_lm::{Assumption, Clarification, LmError, Note};
+use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Domain, Term};
 use lamma_pddl::{Constraint, Formula};
+use lamma_roles::{Role, Roles};
+use lamma_structure::actions::atoms;
 use serde::{Deserialize, Serialize};
 
 use crate::mission::bans::Ban;
@@ -35,6 +40,16 @@ pub struct Subgoal {
     /// Words of the instruction that speak of it, where they are known.
     #[serde(default)]
     pub words: Vec<String>,
+}
+
+/// The id of a final place is this, and then its robot's name.
+const FINAL_PLACE: &str = "end-";
+
+impl Subgoal {
+    /// The robot whose final place it is. Such a sub-goal is no job.
+    pub fn final_place_of(&self) -> Option<&str> {
+        self.id.strip_prefix(FINAL_PLACE)
+    }
 }
 
 /// One fact of the goal, for counting.
@@ -108,6 +123,34 @@ impl Reading {
 }
 
 impl MissionSpec {
+    /// Adds the final place of each robot whose position the mission leaves open. The outcome's facts do not count them.
+    pub fn end_at(&mut self, places: &BTreeMap<Name, Condition>, domain: &Domain) {
+        if places.is_empty() {
+            return;
+        }
+        let (roles, mut placed) = (Roles::of(domain), BTreeSet::new());
+        for atom in self.subgoals.iter().filter(|it| it.lasting).flat_map(|it| atoms(&it.goal)) {
+            match roles.subject(&atom.predicate, &Role::Position).and_then(|at| atom.args.get(at)) {
+                Some(Term::Constant(robot)) => drop(placed.insert(robot.clone())),
+                // Any robot may be the one that has to be elsewhere.
+                Some(Term::Variable(_)) => return,
+                None => {}
+            }
+        }
+        for (robot, goal) in places.iter().filter(|(robot, _)| !placed.contains(*robot)) {
+            self.subgoals.push(Subgoal {
+                id: format!("{FINAL_PLACE}{robot}"),
+                text: goal.to_string(),
+                goal: goal.clone(),
+                after: Vec::new(),
+                lasting: true,
+                advice: Vec::new(),
+                meant_for: Vec::new(),
+                words: Vec::new(),
+            });
+        }
+    }
+
     /// Its deadlines and invariants.
     pub fn constraints(&self) -> Vec<Constraint> {
         let hard = |ban: &Ban| match ban.constraint()?.formula() {

@@ -12,6 +12,7 @@ use lamma_bidding::schema::{atoms, objects_in};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom};
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
+use lamma_schedule::Worth;
 use lamma_structure::{
     Clock, JobId, Map, Place, Robot, RobotId, Structure, Time, Windows, World, anonymous, requirements,
     symbols,
@@ -88,8 +89,9 @@ pub(crate) struct Goal {
     /// In a project: the jobs that end before it starts, and their literals, which its bidders take as given.
     pub after: Vec<JobId>,
     pub given: BTreeSet<Literal>,
-    /// Whether it is wanted only for the sake of other jobs.
-    pub is_implied: bool,
+    pub worth: Worth,
+    /// Whether it is known to be too late, so that nobody bids for it.
+    pub is_given_up: bool,
 }
 
 /// A model's world in one state, still without robots.
@@ -133,7 +135,16 @@ fn recognise(request: &Request, model: &Model, world: &World<'_>) -> Result<(Str
 impl Goal {
     /// One that waits for no other.
     pub fn new(lot: Lot, things: BTreeSet<Name>, eligible: Eligible, action: Option<Name>) -> Self {
-        Goal { lot, things, eligible, action, after: Vec::new(), given: BTreeSet::new(), is_implied: false }
+        Goal {
+            lot,
+            things,
+            eligible,
+            action,
+            after: Vec::new(),
+            given: BTreeSet::new(),
+            worth: Worth::default(),
+            is_given_up: false,
+        }
     }
 
     /// In PDDL and with its action, for a message.
@@ -465,7 +476,10 @@ impl<'a> Analysis<'a> {
         };
         let rest = conjuncts(&lot.ground).into_iter().filter(|part| !is_end(part) && !self.is_released(part));
         let rest = rest.cloned().collect();
-        let lot = Lot::new(self.model, lot.subgoal, GroundCondition::And(rest));
+        let lot = Lot {
+            is_implied: lot.is_implied,
+            ..Lot::new(self.model, lot.subgoal, GroundCondition::And(rest))
+        };
         let reads_battery = |leaf: &&Condition| match leaf {
             Condition::Compare(_, left, right) => [left, right]
                 .iter()

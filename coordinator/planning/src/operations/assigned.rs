@@ -3,6 +3,7 @@
 //! Where a job needs several robots, the choice is that of the leading one, and the scheduler chooses its helpers.
 
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 use lamma_planner::partial_order::TeamStep;
@@ -10,6 +11,7 @@ use lamma_structure::{Interval, JobId, Map, Paths, Place, RobotId, Time};
 
 use super::analysis::Analysis;
 use super::catalogue::Catalogue;
+use super::modes::Subjob;
 use super::modes::{Mode, Recipe};
 use crate::plan::draft::Draft;
 use crate::plan::own_methods::{JobDetails, TimeMatrix, thousandths};
@@ -108,14 +110,29 @@ impl Catalogue<'_> {
         Ok(times)
     }
 
-    /// Leaves only the ways in which this robot leads the job; without a robot, none.
-    pub(crate) fn keep_to(&mut self, job: JobId, robot: Option<RobotId>) {
+    /// For a job that a crew does in one step: the robots that can fill each seat.
+    pub(crate) fn seats(&self, job: JobId) -> Vec<BTreeSet<RobotId>> {
+        let Some(recipe) = self.recipes[job].first().filter(|recipe| recipe.is_crew) else {
+            return Vec::new();
+        };
+        let able = |seat: &Subjob| seat.modes.iter().flat_map(|mode| mode.robots.iter().copied()).collect();
+        recipe.subjobs.iter().map(able).collect()
+    }
+
+    /// Leaves only the ways in which the first robot leads the job, and the others fill the next seats; without a robot, none.
+    pub(crate) fn keep_to(&mut self, job: JobId, robots: &[RobotId]) {
         let Catalogue { analysis, recipes, paths, .. } = self;
-        let Some(robot) = robot else { return recipes[job].clear() };
+        let Some(&robot) = robots.first() else { return recipes[job].clear() };
         recipes[job].retain(|recipe| itinerary(analysis, paths, recipe, robot).is_some());
         for recipe in &mut recipes[job] {
             let leader = leader(analysis, recipe);
-            for subjob in recipe.subjobs.iter_mut().filter(|subjob| Some(subjob.robot) == leader) {
+            for (seat, subjob) in recipe.subjobs.iter_mut().enumerate() {
+                let chosen = if recipe.is_crew {
+                    robots.get(seat)
+                } else {
+                    (Some(subjob.robot) == leader).then_some(&robot)
+                };
+                let Some(&robot) = chosen else { continue };
                 subjob.modes.retain(|mode| mode.robots.contains(&robot));
                 subjob.modes.iter_mut().for_each(|mode| mode.robots = [robot].into());
             }
@@ -124,9 +141,11 @@ impl Catalogue<'_> {
 }
 
 /// Among the robots of a recipe's chain: the one that holds the load, else the first that moves, else the first.
+/// A crew is led from its first seat.
 fn leader(analysis: &Analysis<'_>, recipe: &Recipe) -> Option<RobotId> {
-    let first =
-        recipe.subjobs.iter().min_by_key(|subjob| (!subjob.is_loaded, !analysis.map.is_mobile(subjob.robot)));
+    let rank =
+        |subjob: &&Subjob| (!subjob.is_loaded, !recipe.is_crew && !analysis.map.is_mobile(subjob.robot));
+    let first = recipe.subjobs.iter().min_by_key(rank);
     first.map(|subjob| subjob.robot)
 }
 
@@ -158,7 +177,8 @@ fn itinerary(
     let mut so_far = Itinerary { from, approach: 0, here, work: 0, window: Interval::ALWAYS };
     for subjob in &recipe.subjobs {
         if subjob.robot != leader {
-            so_far.work += subjob.modes.iter().map(work).min()?;
+            // The members of a crew work at the same time.
+            so_far.work += if recipe.is_crew { 0 } else { subjob.modes.iter().map(work).min()? };
             continue;
         }
         let own = subjob.modes.iter().filter(|mode| mode.robots.contains(&robot));

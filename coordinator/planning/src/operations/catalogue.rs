@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, GroundCondition, Literal};
+use lamma_schedule::Worth;
 use lamma_structure::{JobId, Paths, Place, RobotId, fillers, requirements};
 
 use super::analysis::{Analysis, Goal};
@@ -79,7 +80,7 @@ impl<'a> Catalogue<'a> {
             capacities: Capacities::new(),
             groups: analysis.groups(&sandbox.state),
             partition: Partition::default(),
-            carriers: goals.iter().map(|goal| index.carrier(goal)).collect(),
+            carriers: goals.iter().map(|goal| index.carrier(goal).filter(|_| !goal.is_given_up)).collect(),
             analysis,
             goals,
             index,
@@ -238,6 +239,18 @@ impl<'a> Catalogue<'a> {
             );
         }
         order
+    }
+
+    /// For each job that has steps of its own: what they are worth, with the jobs that they include.
+    pub(crate) fn worths(&self) -> Vec<Worth> {
+        let mut worths = vec![Worth::IMPLIED; self.goals.len()];
+        for (job, goal) in JobId::each(self.goals) {
+            let own = &mut worths[self.doer(job)];
+            own.is_optional &= goal.worth.is_optional;
+            own.reward += goal.worth.reward;
+        }
+        // Without a project, every job is required, whether or not it has steps of its own.
+        if self.analysis.is_project { worths } else { vec![Worth::default(); self.goals.len()] }
     }
 
     /// The set-ups that the recipes so far may need.

@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{Countdown, GroundAct, GroundCondition, Literal, WorldState};
+use lamma_schedule::Loss;
 use lamma_schedule::{Effort, OperationId, Schedule};
 use lamma_structure::{JobId, Paths, Place, RobotId, Time, compared, personal, requirements};
 
@@ -49,6 +50,8 @@ const DELAYED: f64 = 1.25;
 const LEAST_ARRIVAL_EFFORT: f64 = 10.0;
 /// The share of the router's effort that giving jobs to other robots gets.
 const REASSIGNING: f64 = 0.3;
+/// Up to so many required jobs may have been left out for the reserve of a battery.
+const FEW_LEFT_OUT: usize = 2;
 
 /// What the search may spend.
 #[derive(Clone, Copy)]
@@ -84,6 +87,7 @@ impl<'a> Budget<'a> {
 }
 
 /// Steps that do the jobs.
+#[derive(Default)]
 pub(crate) struct Solution {
     /// Applied one after the other, and the state that they lead to.
     pub steps: Vec<Applied>,
@@ -94,6 +98,9 @@ pub(crate) struct Solution {
     pub targets: Vec<Option<Place>>,
     /// The jobs that have a recipe and fit nowhere.
     pub left_out: Vec<JobId>,
+    /// Those of them whose loads are on board. The schedule counts on their room, so there are no steps if there are any.
+    pub stuck: Vec<JobId>,
+    loss: Loss,
     /// The objective, with the times as they are routed.
     value: f64,
     makespan: Time,
@@ -136,14 +143,23 @@ pub(crate) fn solve(
         let solution =
             best_of(catalogue, frame, settings, budget, seeds as u64).map_err(|unfit| failure = unfit).ok();
         let has_failed = solution.is_none();
-        best = [best, solution].into_iter().flatten().min_by_key(|solution| solution.left_out.len());
+        best = [best, solution]
+            .into_iter()
+            .flatten()
+            .reduce(|old, new| if new.loss < old.loss { new } else { old });
+        // Less caution with the batteries saves little time, and does not make up for many jobs or an optional one.
+        let is_short_of_time = |best: &Solution| {
+            best.loss.required == 0
+                || best.loss.required > FEW_LEFT_OUT && !catalogue.analysis.model.timing.literals.is_empty()
+        };
         settings = match settings {
-            _ if best.as_ref().is_some_and(|best| best.left_out.is_empty())
+            _ if best.as_ref().is_some_and(|best| best.loss == Loss::default())
                 || budget.cancel.load(Ordering::Relaxed) =>
             {
                 break;
             }
             Settings { keeps_routes: true, .. } => Settings { keeps_routes: false, ..settings },
+            _ if best.as_ref().is_some_and(is_short_of_time) => break,
             Settings { interleaves: true, .. } if has_failed => Settings { interleaves: false, ..settings },
             Settings { keeps_reserve: true, .. } => Settings { keeps_reserve: false, ..settings },
             Settings { counts_turns: true, .. } if !has_failed || failure != Unfit::NoRoutes => {
@@ -178,7 +194,7 @@ fn best_of(
     let without_moves = may_keep_all.then_some((Settings { moves_jobs: false, ..settings }, 0));
     for (settings, seed) in (1..seeds).map(|seed| (settings, seed)).chain(without_moves) {
         let Ok(solution) = attempt(catalogue, frame, settings, budget, seed) else { break };
-        if (solution.left_out.len(), solution.value) < (best.left_out.len(), best.value) {
+        if (solution.loss, solution.value) < (best.loss, best.value) {
             best = solution;
         }
     }
@@ -192,7 +208,7 @@ fn attempt(
     budget: Budget<'_>,
     seed: u64,
 ) -> Result<Solution, Unfit> {
-    let Catalogue { analysis, goals, recipes, paths, .. } = catalogue;
+    let Catalogue { analysis, goals, recipes, paths, carriers, .. } = catalogue;
     let cancelled = || budget.cancel.load(Ordering::Relaxed);
     let stop = || budget.is_over();
     let translation = &translate(analysis, recipes, paths, frame, settings);
@@ -200,10 +216,17 @@ fn attempt(
     let least = if settings.moves_jobs { LEAST_ARRIVAL_EFFORT / (jobs * jobs) } else { 0.0 };
     let effort = Effort { factor: budget.factor.max(least), seed, stop: &stop };
     let schedule = &lamma_schedule::solve(&translation.problem, effort)?;
+    let left_out = Vec::from_iter(schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()));
+    let loss = translation.problem.loss(left_out.iter().copied());
+    let may_wait = |job: JobId| frame.worths[job].is_optional || !analysis.model.timing.literals.is_empty();
+    let stuck =
+        Vec::from_iter(left_out.iter().copied().filter(|&job| carriers[job].is_some() && may_wait(job)));
+    if !stuck.is_empty() {
+        return Ok(Solution { left_out, stuck, loss, ..Solution::default() });
+    }
     let stops = with_setups(analysis, goals, paths, stops(analysis, recipes, translation, schedule));
-    let left_out = schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect();
     let frame = &with_searchers(frame, analysis, paths, &stops);
-    let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out };
+    let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out, loss };
     if !analysis.map.has_traffic() && !analysis.map.has_poses() || PlanningStage::Router.is_off() {
         return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
     }
@@ -263,6 +286,7 @@ struct Scheduled<'a> {
     translation: &'a Translation<'a>,
     schedule: &'a Schedule,
     left_out: Vec<JobId>,
+    loss: Loss,
 }
 
 impl Scheduled<'_> {
@@ -305,6 +329,8 @@ impl Scheduled<'_> {
             subjobs: subjobs.collect(),
             targets: stops.iter().zip(&frame.ends).map(target).collect(),
             left_out: self.left_out.clone(),
+            stuck: Vec::new(),
+            loss: self.loss,
         })
     }
 

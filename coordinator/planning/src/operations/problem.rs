@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 
 use lamma_schedule as schedule;
+use lamma_schedule::Worth;
 use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
 use lamma_structure::{Battery, Edge, Interval, JobId, Paths, Place, Refill, RobotId, Time, personal};
 
@@ -56,9 +57,11 @@ pub(crate) struct Frame {
     /// For each job whose place in its robot's order is given: that place, and the robot.
     pub turns: Vec<Option<(usize, RobotId)>>,
     pub reserves: Reserves,
-    /// For each job: those that end before it starts, and whether only other jobs want it.
+    /// For each job: those that end before it starts, and what it is worth.
     pub order: Vec<Vec<JobId>>,
-    pub is_implied: Vec<bool>,
+    pub worths: Vec<Worth>,
+    /// In a project, in place of `turns`. For each job: those that a robot of it has to start first.
+    pub follows: Vec<Vec<JobId>>,
     pub changeovers: Changeovers,
     /// Whether the schedule is carried out as it is, so that it is worth polishing.
     pub is_final: bool,
@@ -119,8 +122,10 @@ pub(super) fn translate<'a>(
     let per_tick = analysis.model.objective.per_tick(analysis.map.clock);
     let (makespan_weight, urgency) = time_weights(per_tick, analysis.model.minimises_service);
     for (id, (recipes, deadline)) in JobId::each(jobs.iter().zip(&frame.deadlines)) {
-        let mut job = schedule::Job { after: frame.order[id].clone(), recipes: Vec::new() };
-        let urgency = if frame.is_implied[id] { 0.0 } else { urgency };
+        let (after, worth) = (frame.order[id].clone(), frame.worths[id]);
+        let follows = frame.follows.get(id.0).cloned().unwrap_or_default();
+        let mut job = schedule::Job { after, follows, worth, recipes: Vec::new() };
+        let urgency = if worth == Worth::IMPLIED { 0.0 } else { urgency };
         let mut modes = Vec::new();
         for recipe in recipes {
             let (mut subjobs, own): (Vec<_>, Vec<_>) =

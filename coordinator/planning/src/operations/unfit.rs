@@ -52,6 +52,9 @@ pub enum Unfit {
     /// A job has steps, but no robot has the time, the room or the charge for them.
     #[error("{goal} does not fit into any robot's route")]
     LeftOut { goal: String },
+    /// All jobs are needed, and some do not end in time.
+    #[error("{why}")]
+    Late { why: String, is_proved: bool },
     /// See [`NoSchedule`].
     #[error(transparent)]
     Schedule(#[from] NoSchedule),

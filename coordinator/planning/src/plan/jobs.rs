@@ -3,13 +3,16 @@
 //! A job is a lot, one fact of a lot, or a prerequisite that other jobs *imply*. The table is read from the actions, and only
 //! guides the search: the interpreter validates every plan without it.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::{GroundCondition, Literal, WorldState};
 
+use super::job_index::only_fact;
 use super::lots::Lot;
 use super::model::Model;
 use super::prerequisites::{Prerequisites, literals_of};
+use super::task::DecomposedTask;
 use crate::mission::understand::Subgoal;
 
 /// For each lot, the lots that must be reached before it. Empty if there is no such order.
@@ -19,7 +22,7 @@ pub(crate) struct Job {
     pub lot: Lot,
     /// The position of the given lot that it is a part of, or that implies it first.
     pub source: usize,
-    pub is_implied: bool,
+
     /// The jobs that end before it starts, and the literals that it needs of them.
     pub after: BTreeSet<usize>,
     pub given: BTreeSet<Literal>,
@@ -59,8 +62,12 @@ pub(crate) fn table(
                 }
             }
         }
-        let job =
-            |lot, is_implied| Job { lot, source, is_implied, after: BTreeSet::new(), given: BTreeSet::new() };
+        let job = |lot, is_implied| Job {
+            lot: Lot { is_implied, ..lot },
+            source,
+            after: BTreeSet::new(),
+            given: BTreeSet::new(),
+        };
         let part = |literal| Lot::new(model, lot.subgoal, GroundCondition::Literal(literal));
         jobs.extend(implied.into_iter().rev().map(|fact| job(part(fact), true)));
         let is_divisible = is_shared
@@ -70,7 +77,8 @@ pub(crate) fn table(
         if is_divisible && (has_order || division == Division::All) {
             jobs.extend(own.into_iter().map(|fact| job(part(fact), false)));
         } else {
-            jobs.push(job(lot, false));
+            let is_implied = lot.is_implied;
+            jobs.push(job(lot, is_implied));
         }
     }
     let mut job_of = BTreeMap::new();
@@ -96,4 +104,28 @@ pub(crate) fn divided(model: &Model, subgoals: &[Subgoal], lots: Vec<Lot>) -> (V
         order.clear();
     }
     (lots, order)
+}
+
+/// The lots, with each job that has a deadline or a reward as a lot of its own. Leaving it out then costs no other job.
+pub(crate) fn separated(task: DecomposedTask<'_>) -> Vec<Lot> {
+    let model = task.model;
+    if model.rewards.is_empty() && model.timing.literals.is_empty() {
+        return task.lots;
+    }
+    let prerequisites = LazyCell::new(|| Prerequisites::new(model, &model.start));
+    let mut lots = Vec::new();
+    for lot in &task.lots {
+        let parts = if only_fact(&lot.goal).is_some() { Vec::new() } else { lot.split(model) };
+        let can_stand_alone =
+            |part: &Lot| literals_of(part).iter().all(|it| prerequisites.can_be_handed_over(it));
+        let is_due = parts.iter().any(|part| task.deadline(part).is_some())
+            && task.request.subgoals[lot.subgoal].meant_for.is_empty()
+            && parts.iter().all(can_stand_alone);
+        if is_due || parts.iter().any(|part| task.worth(part).is_optional) {
+            lots.extend(parts);
+        } else {
+            lots.push(lot.clone());
+        }
+    }
+    lots
 }

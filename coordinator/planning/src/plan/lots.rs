@@ -30,13 +30,15 @@ pub struct Lot {
     pub ground: GroundCondition,
     /// The objects that it names.
     pub objects: BTreeSet<Name>,
+    /// Whether it is wanted only for the sake of other lots.
+    pub is_implied: bool,
 }
 
 impl Lot {
     pub fn new(model: &Model, subgoal: usize, mut ground: GroundCondition) -> Self {
         let goal = condition_from(&ground);
         model.statics().fold(&mut ground);
-        Lot { subgoal, objects: named_objects(&goal), goal, ground }
+        Lot { subgoal, objects: named_objects(&goal), goal, ground, is_implied: false }
     }
 
     pub fn holds(&self, model: &Model, state: &WorldState) -> bool {
@@ -51,6 +53,7 @@ impl Lot {
             goal: Condition::And(all.iter().map(|lot| lot.goal.clone()).collect()),
             ground: GroundCondition::And(all.iter().map(|lot| lot.ground.clone()).collect()),
             objects: all.iter().flat_map(|lot| &lot.objects).cloned().collect(),
+            is_implied: false,
         }
     }
 

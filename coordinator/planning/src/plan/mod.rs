@@ -24,6 +24,7 @@ pub mod focus;
 pub(crate) mod footprint;
 pub mod given;
 pub mod goal_facts;
+pub mod job_index;
 pub(crate) mod jobs;
 pub(crate) mod keep;
 pub mod lots;

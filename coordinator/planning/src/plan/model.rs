@@ -19,6 +19,7 @@ use lamma_structure::{Objective, Statics, fillers};
 
 use super::availability::Pending;
 use super::derived::inline_in_moves;
+use super::job_index::JobIndex;
 use super::numbering::{Map, Numbering};
 use super::request::{Request, RunningStep};
 use super::resource::Occupation;
@@ -70,6 +71,10 @@ pub struct Model {
     /// What is minimised, and why the metric is not, if there is one.
     pub objective: Objective,
     pub unused_metric: Option<String>,
+    /// The facts that have a reward, if the task's preferences are all of that form.
+    pub rewards: BTreeMap<GroundAtom, f64>,
+    /// Computed on demand, from the task without hints.
+    pub(super) jobs: OnceLock<JobIndex>,
     pub(super) numbering: Numbering,
     members: Map<Name, usize>,
     actions: Mutex<Map<GroundAct, Arc<GroundAction>>>,
@@ -140,6 +145,8 @@ impl Model {
         let has_metric = objective.as_ref().is_ok_and(|objective| !objective.is_makespan());
         Ok(Model {
             pending: OnceLock::new(),
+            rewards: request.constraints.rewards(),
+            jobs: OnceLock::new(),
             paces: slow.map(|(&member, delay)| (member, delay.pace)).collect(),
             minimises_service: request.minimises_service && !has_metric,
             interpreter: if is_rewritten { team.interpreter()? } else { plain },

@@ -13,6 +13,7 @@ use lamma_protocol::record::Awarded;
 use lamma_structure::energy::EnergyPolicy;
 use serde::{Deserialize, Serialize};
 
+use super::job_index::only_fact;
 use crate::conduct::restore::{Restore, Unrestored};
 use crate::mission::bans::Ban;
 use crate::mission::result::{Declined, Origin};
@@ -224,6 +225,21 @@ pub struct ActiveConstraints {
     pub optional: Vec<(Condition, f64)>,
 }
 
+impl ActiveConstraints {
+    /// The optional facts with their rewards. Empty unless the task's preferences are all of that form.
+    pub(crate) fn rewards(&self) -> BTreeMap<GroundAtom, f64> {
+        let mut rewards = BTreeMap::new();
+        if !self.optional.is_empty() && self.task.has_only_rewards() {
+            for (fact, price) in
+                self.optional.iter().filter_map(|(goal, price)| Some((only_fact(goal)?, price)))
+            {
+                *rewards.entry(fact).or_default() += price;
+            }
+        }
+        rewards
+    }
+}
+
 /// What the hints have added to a request: the preconditions, effects and goals that are compiled from constraints.
 #[derive(Debug)]
 pub struct Hinted {
@@ -337,6 +353,8 @@ pub struct Planned {
     pub is_by_model: bool,
     pub origin: Origin,
     pub left_out: Vec<LeftOut>,
+    /// Whether the scheduler has chosen what is left out, so that no required job has given way to an optional one.
+    pub has_chosen: bool,
     /// The goals of those of them that the user's allocator has given to no robot.
     pub withheld: Vec<(String, Withheld)>,
     pub unrestored: Vec<Unrestored>,
@@ -348,9 +366,33 @@ pub struct Planned {
 }
 
 /// A part of the goal that the plan does not reach.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct LeftOut {
     pub why: String,
     /// Whether it is proved that no plan reaches the whole goal.
     pub proved: bool,
+    /// Its facts, and whether the goal is reached without it. The auction enters both when it is done.
+    #[serde(default)]
+    pub facts: Vec<String>,
+    #[serde(default)]
+    pub is_optional: bool,
+}
+
+impl LeftOut {
+    pub(crate) fn new(why: String, proved: bool) -> Self {
+        LeftOut { why, proved, ..LeftOut::default() }
+    }
+
+    /// Why a run does not begin that would miss these required jobs, and what to do about it.
+    pub fn refusal(missed: &[&LeftOut]) -> String {
+        let first = missed.iter().find(|it| it.proved).or(missed.first()).map_or("", |it| &it.why);
+        let others = match missed.len() {
+            0 | 1 => String::new(),
+            2 => ", and 1 more job does not fit".to_owned(),
+            count => format!(", and {} more jobs do not fit", count - 1),
+        };
+        format!(
+            "{first}{others}. Pass --best-effort to do the jobs that fit, or make jobs optional with a `reward`"
+        )
+    }
 }

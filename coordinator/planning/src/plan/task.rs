@@ -5,9 +5,11 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_planner::WorldState;
 use lamma_planner::partial_order::TeamStep;
+use lamma_schedule::Worth;
 
 use super::allocation::AllocationRule;
 use super::draft::Draft;
+use super::job_index::{Deadline, JobIndex, only_fact};
 use super::lots::Lot;
 use super::model::Model;
 use super::request::{LeftOut, Request};
@@ -70,6 +72,29 @@ impl<'a> DecomposedTask<'a> {
             1 => format!("\"{text}\""),
             _ => format!("{} of \"{text}\"", lot.goal),
         }
+    }
+
+    pub(crate) fn jobs(&self) -> &JobIndex {
+        let written = self.request.written();
+        self.model.jobs.get_or_init(|| JobIndex::new(&written.team, &written.timing))
+    }
+
+    /// What people call a lot's job.
+    pub(crate) fn job_name(&self, lot: &Lot) -> String {
+        only_fact(&lot.goal).map_or_else(|| self.text(lot), |fact| self.jobs().name(&fact))
+    }
+
+    /// The deadline of a lot that is one fact.
+    pub(crate) fn deadline(&self, lot: &Lot) -> Option<Deadline> {
+        let fact = only_fact(&lot.goal).filter(|_| !self.model.timing.literals.is_empty())?;
+        self.jobs().deadline(&fact, &self.request.state, self.request.now)
+    }
+
+    pub(crate) fn worth(&self, lot: &Lot) -> Worth {
+        let reward = (!self.model.rewards.is_empty())
+            .then(|| self.model.rewards.get(&only_fact(&lot.goal)?))
+            .flatten();
+        Worth { is_optional: lot.is_implied || reward.is_some(), reward: reward.copied().unwrap_or(0.0) }
     }
 
     /// A member that a lot names and that cannot act.

@@ -118,6 +118,13 @@ impl DecomposedTask<'_> {
     pub(crate) fn optional_goals(&self) -> Vec<(Condition, f64)> {
         /// What a unit of time costs where the metric counts only violations: it breaks ties.
         const LEAST_TIME_PRICE: f64 = 1e-6;
+        if !self.model.rewards.is_empty() {
+            let lots = self.wanted().map(|lot| (&self.lots[lot], self.worth(&self.lots[lot])));
+            let optional = lots.filter(|(_, worth)| worth.is_optional);
+            return optional
+                .map(|(lot, worth)| (lot.goal.clone(), worth.reward / LEAST_TIME_PRICE))
+                .collect();
+        }
         let Some(metric) = self.request.metric.as_ref().filter(|_| self.model.unused_metric.is_none()) else {
             return Vec::new();
         };
@@ -235,7 +242,7 @@ impl DecomposedTask<'_> {
         let why = |lot: usize| {
             format!("{} is a preference, but it does not fit or is not worth its cost", self.lots[lot].goal)
         };
-        let missed = BTreeMap::from_iter(missed.map(|lot| (lot, LeftOut { why: why(lot), proved: false })));
+        let missed = BTreeMap::from_iter(missed.map(|lot| (lot, LeftOut::new(why(lot), false))));
         self.left_out.extend(missed);
     }
 }

@@ -3,6 +3,7 @@
 mod absence;
 pub mod bound;
 pub mod culprits;
+pub(crate) mod deadline;
 mod minimal_subset;
 pub(crate) mod mutex;
 pub(crate) mod optimism;

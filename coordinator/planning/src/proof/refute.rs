@@ -12,11 +12,13 @@ use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
 use super::absence::Absence;
 use super::bound::JointTask;
+use super::deadline::is_overdue;
 use super::mutex::conflict;
 use super::reason::{Failed, Obstacles, why_infeasible};
 use super::relaxation::is_unreachable;
 use super::reversal;
 use crate::plan::focus::Focus;
+use crate::plan::jobs::{Division, table};
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -121,6 +123,9 @@ impl Prover<'_> {
 
     /// Why the lot is unreachable, if the relaxation shows that it is.
     pub(crate) fn refute_quickly(&self, lot: &Lot) -> Option<String> {
+        if let Some(why) = self.overdue(lot) {
+            return Some(why);
+        }
         let change = match self.is_unreachable(lot) {
             true => None,
             false => Some(reversal::impossible_change(self.task, self.focus, lot)?),
@@ -133,6 +138,23 @@ impl Prover<'_> {
                 }
             };
             Some(format!("no robot in the team can achieve {}: {why}", self.task.text(lot)))
+        })
+    }
+
+    /// Why a job of the lot, or one that must come before it, is too late.
+    fn overdue(&self, lot: &Lot) -> Option<String> {
+        let (task, model) = (self.task, self.task.model);
+        if model.timing.literals.is_empty() {
+            return None;
+        }
+        let jobs = table(model, &model.start, &task.request.subgoals, vec![lot.clone()], Division::All);
+        jobs.iter().find_map(|job| {
+            let why = is_overdue(task, &job.lot)?;
+            Some(if job.lot.is_implied {
+                format!("{} must wait for another job: {why}", task.job_name(lot))
+            } else {
+                why
+            })
         })
     }
 

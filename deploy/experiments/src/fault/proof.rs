@@ -12,13 +12,13 @@ use lamma_pddl::{self as pddl3, Clock, Constraint, Hints, Name, Phase, Timing, T
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{GroundLimits, Interpreter, Limits, Outcome, SearchOptions};
 use lamma_planning::auction::reach::Reachability;
+use lamma_planning::central::constrained_task::Occupancy;
 use lamma_planning::conduct::on_request::forbid_unrequested;
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::bans::restrict;
 use lamma_planning::mission::method::Steps;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::team::Team;
-use lamma_team::constrained_task::Occupancy;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;

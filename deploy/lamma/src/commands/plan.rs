@@ -20,11 +20,11 @@ use lamma_planner::{
     Engine, Explainer, GaveUp, GroundError, GroundLimits, Limits, Outcome, Plan, PlanSteps, SearchOptions,
     Task, TimedStep, Unsolvable, explain_failure, ground, never_together, solve, solve_anytime, write_sas,
 };
-use lamma_team::constrained_task::{ConstrainedTask, SearchTask};
+use lamma_planning::central::constrained_task::{ConstrainedTask, SearchTask};
+use lamma_planning::central::preferences::{LONGEST_CHOICE, choose, share_of};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::pddl_task::read_written;
-use lamma_team::preferences::{LONGEST_CHOICE, choose, share_of};
 use lamma_team::run::output::OutputFile;
 
 use self::answer::Answer;

@@ -14,9 +14,9 @@ use lamma_team::error::Failure;
 use lamma_team::executor::Executors;
 use lamma_team::run::spec::RunOptions;
 
+use lamma_planning::central::preferences::share_of;
 use lamma_team::json;
 use lamma_team::launch::{Launched, launch};
-use lamma_team::preferences::share_of;
 use lamma_team::run::events;
 use lamma_team::run::faults::single_faults;
 use lamma_team::run::folder::RunDir;

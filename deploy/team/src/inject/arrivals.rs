@@ -147,8 +147,8 @@ pub(crate) fn of_run(spec: &RunSpec, world: &World) -> Result<Vec<Time>, Failure
         ),
         (!spec.hidden()?.is_empty(), "hidden state: pass --reveal, or remove --hide"),
         (
-            spec.source.has_preferences() || !spec.source.task_constraints()?.is_empty(),
-            "constraints or preferences, which are planned for the whole task: remove them",
+            !spec.source.has_at_most_rewards()?,
+            "constraints, or preferences other than rewards, which are planned for the whole task: remove them",
         ),
         (
             goal.conjuncts().into_iter().any(|part| matches!(part, Condition::Forall(..))),

@@ -8,9 +8,9 @@ use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Constraint, Formula, Name, TaskConstraints, Timing, all, parse_constraint};
 use lamma_planning::team::Team;
 
-use crate::constrained_task::{ConstrainedTask, WrittenTask};
 use crate::error::Failure;
-use crate::preferences::choose;
+use lamma_planning::central::constrained_task::{ConstrainedTask, WrittenTask};
+use lamma_planning::central::preferences::choose;
 
 /// The largest team whose preferences about the last state are chosen before it plans.
 const MOST_ROBOTS: usize = 3;
@@ -45,8 +45,9 @@ impl PreferredGoal {
 
     /// All that is planned for in the last state.
     pub fn whole(&self) -> Condition {
-        all(std::iter::once(self.required.clone())
-            .chain(self.kept.iter().filter_map(|(_, kept)| kept.as_goal())))
+        let required = self.required.conjuncts();
+        let kept = self.kept.iter().filter_map(|(_, kept)| kept.as_goal());
+        all(std::iter::once(self.required.clone()).chain(kept.filter(|goal| !required.contains(&goal))))
     }
 }
 
@@ -84,10 +85,15 @@ pub(super) fn preferred_goal(
     let written = joint_task(task, timing, constraints);
     let mut joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
     joint.robots = task.agents.iter().map(|agent| agent.name.clone()).collect();
-    // The team's own search weighs preferences about the last state. Central searches do so better only for a few robots.
+    // The team's own search weighs preferences about the last state. Central searches do so better only for a few robots,
+    // and never for jobs with durations and rewards.
     let are_goals = joint.preferences.iter().all(|preference| preference.formula.as_goal().is_some());
-    let kept =
-        if are_goals && task.agents.len() > MOST_ROBOTS { joint.worthwhile() } else { chosen(&joint, time) };
+    let is_scheduled = constraints.has_only_rewards() && !timing.is_empty();
+    let kept = if is_scheduled || are_goals && task.agents.len() > MOST_ROBOTS {
+        joint.worthwhile()
+    } else {
+        chosen(&joint, time)
+    };
     let kept = joint.preferences.into_iter().zip(kept).filter(|(_, kept)| *kept);
     let kept = kept.map(|(preference, _)| (preference.name, preference.formula)).collect();
     Ok(Some(PreferredGoal { required: task.goal.clone(), kept }.text()))
@@ -127,7 +133,9 @@ pub(super) fn in_words(
     let joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
     let hard = constraints.formulas.iter().flat_map(Formula::hard);
     let mut lines = Vec::from_iter(hard.map(|formula| format!("constraint: {}", formula.in_words())));
-    for preference in joint.preferences {
+    // The result lists the jobs that have rewards.
+    let are_listed = constraints.has_only_rewards() && !timing.is_empty();
+    for preference in joint.preferences.into_iter().filter(|_| !are_listed) {
         let is_kept =
             kept.iter().any(|(name, formula)| *name == preference.name && *formula == preference.formula);
         let how = if is_kept { "kept" } else { "left out" };

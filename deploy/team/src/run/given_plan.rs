@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lamma_machine::machine::PlanFile;
+use lamma_pddl::ast::Condition;
 use lamma_pddl::ast::TypedName;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
 use lamma_pddl::{Name, Source};
@@ -15,14 +16,15 @@ use lamma_planner::{
 use lamma_planning::mission::method::Steps;
 use lamma_planning::plan::given::GivenPlan;
 use lamma_structure::{ALLOW_OVERLAPS, Occupancy, Overlap};
+use lamma_world::FinalPlaces;
 use lamma_world::parse_goal;
 
 use super::constraints::PreferredGoal;
 use super::spec::RunSpec;
 use super::world::{Task, World, WorldSource};
-use crate::constrained_task::WrittenTask;
 use crate::error::Failure;
 use crate::pddl_task::read_source;
+use lamma_planning::central::constrained_task::WrittenTask;
 
 /// The latest time in a plan. Far beyond it, sums of times lose the thousandths that separate dependent steps.
 const LATEST: f64 = 1e7;
@@ -37,6 +39,12 @@ pub fn attach(spec: &mut RunSpec, file: &Path) -> Result<(), Failure> {
     }
     spec.options.coordinator.given_plan = Some(file);
     Ok(())
+}
+
+/// Where the robots end in a run with a given plan. Such a plan is complete, so one for another goal says that itself.
+pub(crate) fn final_places(spec: &RunSpec) -> Result<FinalPlaces, Failure> {
+    let is_own_goal = spec.source.task().is_none() || spec.source.has_preferences();
+    Ok(spec.source.user_world()?.filter(|_| is_own_goal).map(|world| world.final_places).unwrap_or_default())
 }
 
 /// The run's given plan, if it has one. An experiment may have changed the seed or the team since it was attached.
@@ -94,7 +102,7 @@ fn read(
         let time = valid.makespan.unwrap_or(acts.len() as f64);
         let all = judgement.monitors.preferences(Snapshot { state: &state, time, ..validator.start() });
         let kept = all.into_iter().filter(|it| !it.is_violated).map(|it| (it.name, it.formula)).collect();
-        PreferredGoal { required: task.written.problem.goal.clone(), kept }
+        PreferredGoal { required: task.required.clone(), kept }
     });
 
     let has_times = timed.is_some() && !task.written.timing.is_empty();
@@ -119,6 +127,8 @@ fn read(
 struct GivenTask {
     /// Its actions have their parameters in the user's order.
     written: WrittenTask,
+    /// Its goal without the final places.
+    required: Condition,
     robots: Vec<TeamAgent>,
     /// For each action, the position of its robot among the written parameters, if it has one.
     actors: BTreeMap<Name, Option<usize>>,
@@ -150,7 +160,9 @@ impl GivenTask {
             return Err(Failure::bad_input(format!("--execute-plan cannot be combined with {what}")));
         }
         let (task, user_world) = (team_task(spec)?, spec.source.user_world()?);
-        let problem = task.problem();
+        let mut problem = task.problem();
+        let (required, ends) = (problem.goal.clone(), final_places(spec)?.0.into_values());
+        problem.goal = Condition::And(std::iter::once(problem.goal).chain(ends).collect());
         let TeamTask { mut domain, agents: robots, agentless, .. } = task;
         let (mut timing, mut actors) = (spec.source.timing()?, BTreeMap::new());
         for action in &mut domain.actions {
@@ -167,7 +179,13 @@ impl GivenTask {
             }
         }
         let written = WrittenTask { domain, problem, timing, constraints: spec.source.task_constraints()? };
-        Ok(GivenTask { written, robots, actors, on_lost: user_world.and_then(|world| world.on_lost) })
+        Ok(GivenTask {
+            written,
+            required,
+            robots,
+            actors,
+            on_lost: user_world.and_then(|world| world.on_lost),
+        })
     }
 
     /// The plan with room between its dependent steps, and the judgement on it. `None` if it needs no more room.

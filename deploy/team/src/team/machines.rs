@@ -36,6 +36,7 @@ use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Node};
 use lamma_robot::{Bidder, Robot, RobotConfig, RobotDone, RobotJob};
 use lamma_simulator::{AgentSpec, Arbiter, ArbiterError, WorldConfig, WorldOptions};
+use lamma_world::FinalPlaces;
 use lamma_world::parse_goal;
 
 use crate::error::Failure;
@@ -377,6 +378,13 @@ pub fn coordinator_parts(
         .with_allocator(allocator(&spec.options.coordinator.own_methods, spec.seed))
         .with_arrivals(arrivals);
     let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);
+    let final_places = match &spec.options.coordinator.given_plan {
+        // A standing team's robots wait there between missions.
+        _ if is_standing(folder) => FinalPlaces::default(),
+        Some(_) => given_plan::final_places(spec)?,
+        None => spec.source.user_world()?.map(|world| world.final_places).unwrap_or_default(),
+    };
+    let machine = machine.with_final_places(final_places.0);
     let machine = machine.with_conduct(spec.conduct(household.as_deref())?, household.is_some());
     let machine = match spec.source {
         // The agents of a factored task send their timing themselves.

@@ -52,8 +52,8 @@ pub(super) fn schedule(project: &Project<'_>, timetable: &Timetable) -> Schedule
         (0..project.robots()).map(|robot| activities(project, timetable, robot, &mut summary)),
     );
     summary.link(project, &mut activities);
-    let is_done = |&job: &JobId| project.jobs[job].nodes.clone().any(|node| timetable.is_placed(node));
-    let left_out = JobId::all(project.jobs.len()).filter(|job| !is_done(job)).collect();
+
+    let left_out = JobId::all(project.jobs.len()).filter(|&job| !timetable.has(project, job)).collect();
     Schedule { activities, left_out, makespan: timetable.totals.makespan, cost: summary.cost }
 }
 

@@ -1,5 +1,6 @@
 //! What solutions and insertions are compared by.
 
+use super::choice::REFUSED;
 use super::model::Project;
 use super::timetable::Timetable;
 use crate::Random;
@@ -21,6 +22,8 @@ const SLACK: f64 = 0.15;
 const MOST_SQUARINGS: usize = 4;
 /// What a tick beyond the cap counts for.
 const OVER_THE_CAP: f64 = 2.0;
+/// The most that a tick of a job's end counts for in a selection, in ticks of travel.
+const EARLY_END: f64 = 0.3;
 
 #[derive(Clone, Copy)]
 pub(super) enum Aim {
@@ -163,6 +166,18 @@ pub(super) struct Prices {
 }
 
 impl Prices {
+    /// The prices of one round of a selection. Nothing may be late, and a job should leave room for as many others as it can.
+    pub(crate) fn on_time(project: &Project<'_>, random: &mut Random) -> Prices {
+        let per_tick = project.travel.iter().map(|it| it.distance_per_tick).fold(0.0, f64::max);
+        let per_end = if random.one_in(2) { EARLY_END * random.unit() } else { 0.0 };
+        let sum = Some((1.0 / per_tick.max(f64::MIN_POSITIVE), per_end));
+        Prices { sum, lateness: 10.0 * REFUSED, ..Aim::Makespan.prices(NEVER) }
+    }
+
+    pub(crate) fn refuses_lateness(&self) -> bool {
+        self.lateness >= REFUSED
+    }
+
     /// A convex price of a path's length, with the slope 1 at the makespan.
     #[inline]
     pub fn path(&self, length: Time) -> f64 {

@@ -6,6 +6,8 @@ use crate::problem::Time;
 
 /// The chance that a better position is overlooked, which varies the results of equal rounds.
 const BLINK: f64 = 0.03;
+/// No position is taken at this price or above.
+pub(super) const REFUSED: f64 = 1e20;
 
 /// Where a node is, relative to the one that is inserted.
 #[derive(Clone, Copy, PartialEq)]
@@ -37,7 +39,7 @@ impl Choice {
         variant: usize,
         random: &mut Random,
     ) -> bool {
-        let is_better = price < self.price && (self.price == f64::INFINITY || !random.chance(BLINK));
+        let is_better = price < self.price && (self.price >= REFUSED || !random.chance(BLINK));
         if is_better {
             (self.price, self.start, self.variant) = (price, start, variant);
         }

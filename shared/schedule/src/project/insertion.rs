@@ -4,7 +4,7 @@
 //! list then stays topological, so no insertion makes robots wait for each other in a circle.
 
 use super::aim::Prices;
-use super::choice::{Choice, Side};
+use super::choice::{Choice, REFUSED, Side};
 use super::crew::Sweep;
 use super::gap::{Gap, Pricer, Span};
 use super::model::{Fit, Project, Variant};
@@ -13,12 +13,14 @@ use super::ways::Ways;
 use crate::Random;
 use crate::ids::JobId;
 use crate::model::resolve;
-use crate::problem::{Load, Time};
+use crate::problem::{Load, Time, Worth};
 
 /// One in so many seats always takes a later seat's changeover, and as many never do.
 const PREFERENCES: usize = 12;
 /// How many robots are tried for a job that leaves each without a way to recharge.
 const MOST_BARRED: usize = 40;
+/// The same for a job that turns out to be late with each.
+const MOST_LATE: usize = 3;
 
 #[derive(Default)]
 pub(super) struct Inserter {
@@ -32,6 +34,8 @@ pub(super) struct Inserter {
     /// The agents of removed nodes, and the nodes that move behind a cut.
     agents: Vec<usize>,
     behind: Vec<usize>,
+    /// The jobs that may have to be left out with another.
+    open: Vec<JobId>,
     work: u64,
 }
 
@@ -64,6 +68,42 @@ impl Inserter {
         }
     }
 
+    /// Leaves out a job, and the placed ones that come after it. The timetable's times are out of date afterwards.
+    pub fn give_up(&mut self, project: &Project<'_>, timetable: &mut Timetable, job: JobId) {
+        let mut next = Some(job);
+        while let Some(job) = next {
+            self.remove(project, timetable, &[job]);
+            timetable.give_up(project, job);
+            self.open.extend(project.jobs[job].dependants.iter().filter(|&&it| timetable.has(project, it)));
+            next = self.open.pop();
+        }
+    }
+
+    /// Leaves out those of these jobs that are only implied and serve no placed job, and likewise the jobs before them.
+    /// Says whether there was one.
+    pub fn give_up_needless(
+        &mut self,
+        project: &Project<'_>,
+        timetable: &mut Timetable,
+        jobs: impl Iterator<Item = JobId>,
+    ) -> bool {
+        let mut has_changed = false;
+        self.open.extend(jobs);
+        while let Some(job) = self.open.pop() {
+            let spec = &project.problem.jobs[job];
+            if spec.worth == Worth::IMPLIED
+                && timetable.has(project, job)
+                && !project.jobs[job].dependants.iter().any(|&it| timetable.has(project, it))
+            {
+                self.remove(project, timetable, &[job]);
+                timetable.give_up(project, job);
+                self.open.extend(&spec.after);
+                has_changed = true;
+            }
+        }
+        has_changed
+    }
+
     /// Says whether the job fits somewhere. The timetable's times are out of date afterwards.
     pub fn insert(
         &mut self,
@@ -77,7 +117,7 @@ impl Inserter {
         while self.barred.len() < MOST_BARRED {
             self.time(project, timetable, true);
             self.choose(project, timetable, job, prices, random);
-            if self.best.price == f64::INFINITY {
+            if self.best.price >= REFUSED {
                 return false;
             }
             // The price only estimates the recharging, so the route may turn out to have none that works.
@@ -97,6 +137,50 @@ impl Inserter {
         false
     }
 
+    /// Whether a job has a place at these prices. It needs the starts and the tails, and changes nothing.
+    pub fn may_fit(
+        &mut self,
+        project: &Project<'_>,
+        timetable: &Timetable,
+        job: JobId,
+        prices: Prices,
+        random: &mut Random,
+    ) -> bool {
+        self.barred.clear();
+        self.choose(project, timetable, job, prices, random);
+        self.best.price < REFUSED
+    }
+
+    /// Inserts a job where nothing is late, and says whether there is such a place. The timetable has its starts and its
+    /// tails, before and afterwards.
+    pub fn insert_on_time(
+        &mut self,
+        project: &Project<'_>,
+        timetable: &mut Timetable,
+        job: JobId,
+        prices: Prices,
+        random: &mut Random,
+    ) -> bool {
+        self.barred.clear();
+        let before = (timetable.totals.lateness, timetable.faults());
+        for _ in 0..MOST_LATE {
+            self.choose(project, timetable, job, prices, random);
+            if self.best.price >= REFUSED {
+                break;
+            }
+            // The price only estimates the recharging, and the delays that a load's two ends cause together.
+            self.apply(project, timetable, job, random);
+            self.time(project, timetable, true);
+            if timetable.totals.lateness <= before.0 && timetable.faults() <= before.1 {
+                return true;
+            }
+            self.barred.push(self.best.gaps[0].fit.agent);
+            self.remove(project, timetable, &[job]);
+            self.time(project, timetable, true);
+        }
+        false
+    }
+
     fn choose(
         &mut self,
         project: &Project<'_>,
@@ -108,7 +192,7 @@ impl Inserter {
         let spec = &project.jobs[job];
         let (first, last) = (spec.nodes.start, spec.nodes.end - 1);
         self.mark_sides(project, timetable, first, last);
-        self.best.price = f64::INFINITY;
+        self.best.price = REFUSED;
         let pricer = Pricer::new(project, timetable, prices, first, last);
         for (number, variant) in spec.variants.iter().enumerate() {
             if first < last {
@@ -173,7 +257,11 @@ impl Inserter {
             // What such a job leaves on board, or uses up, counts for the whole rest of the route.
             let has_lasting_load = aboard.is_none() && spec.load != Load::default();
             let mut seat = project.origin(fit.agent);
-            while self.sides[timetable.seats[seat].node] != Side::Descendant {
+            let last_departure =
+                if pricer.prices.refuses_lateness() { alone.due - alone.duration } else { Time::MAX };
+            while self.sides[timetable.seats[seat].node] != Side::Descendant
+                && timetable.slots[timetable.seats[seat].node].end <= last_departure
+            {
                 let next = timetable.seats[seat].next;
                 if self.sides[timetable.seats[next].node] != Side::Ancestor
                     && pricer.has_room(seat, spec)

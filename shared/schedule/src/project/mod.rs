@@ -8,7 +8,8 @@
 //! delay to other robots.
 //!
 //! The search is ruin and recreate under simulated annealing. A removed node stays in the list without agents, which
-//! preserves the order among the others. Lateness is a penalty, so a first schedule always exists.
+//! preserves the order among the others. Lateness is a penalty, so a first schedule always exists. If jobs are optional, or
+//! stay late, `selection` chooses among them with the same moves.
 
 mod activities;
 mod aim;
@@ -20,6 +21,7 @@ mod kept;
 mod model;
 mod ruin;
 mod search;
+mod selection;
 mod stage;
 #[cfg(test)]
 mod tests;
@@ -27,18 +29,37 @@ mod timetable;
 mod ways;
 
 use crate::effort::Effort;
-use crate::problem::Problem;
+use crate::problem::{NEVER, Problem};
 use crate::schedule::{NoSchedule, Schedule};
 
 /// Beyond so many pairs of a job and a robot, polishing would take longer than the search before it.
 const MOST_POLISHED: usize = 50_000;
 
-/// Whether some job has an order, a crew or a set-up.
+/// Whether some job has an order, a crew or a set-up, or is optional.
 pub(crate) fn is_project(problem: &Problem) -> bool {
     let mut recipes = problem.jobs.iter().flat_map(|job| &job.recipes);
     !problem.setups.is_empty()
-        || problem.jobs.iter().any(|job| !job.after.is_empty())
+        || problem
+            .jobs
+            .iter()
+            .any(|job| !job.after.is_empty() || !job.follows.is_empty() || job.worth.is_optional)
         || recipes.any(|recipe| recipe.is_crew)
+}
+
+/// Whether independent jobs have deadlines, and nothing that the search of a project would ignore.
+pub(crate) fn may_choose(problem: &Problem) -> bool {
+    let subjobs = problem.jobs.iter().flat_map(|job| &job.recipes).flat_map(|recipe| &recipe.subjobs);
+    let operations = || subjobs.clone().flat_map(|subjob| &subjob.modes).flat_map(|mode| &mode.operations);
+    let legs = || problem.networks.iter().flat_map(|network| &network.legs);
+    operations().any(|operation| operation.latest < NEVER)
+        && operations().all(|operation| operation.cost == 0.0)
+        && legs().all(|leg| leg.cost == 0.0)
+        && problem.robots.iter().all(|robot| robot.initial.is_empty())
+}
+
+/// Whether so many independent jobs are late in a first schedule that the choice among them is all that matters.
+pub(crate) fn is_overloaded(problem: &Problem, effort: Effort<'_>) -> bool {
+    may_choose(problem) && model::Project::new(problem).is_ok_and(|it| search::is_overloaded(&it, effort))
 }
 
 pub(crate) fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {

@@ -43,6 +43,8 @@ pub(super) struct Job {
     pub aboard: Option<Load>,
     /// A bit for each robot that can take part, by its number modulo 64.
     pub robots: u64,
+    /// The jobs that come after it.
+    pub dependants: Vec<JobId>,
 }
 
 /// One way to do a job, such as at one of several stations.
@@ -368,9 +370,19 @@ impl<'a> Project<'a> {
     }
 
     fn link_jobs(&mut self) {
+        for (id, job) in JobId::each(&self.problem.jobs) {
+            for &earlier in &job.after {
+                self.jobs[earlier].dependants.push(id);
+            }
+        }
         for (id, job) in JobId::each(&self.jobs).filter(|(_, job)| !job.nodes.is_empty()) {
             let earlier =
                 self.problem.jobs[id].after.iter().filter_map(|&other| self.jobs[other].nodes.clone().last());
+            let listed = self.problem.jobs[id]
+                .follows
+                .iter()
+                .filter_map(|&other| self.jobs[other].nodes.clone().next());
+            let earlier = earlier.chain(listed);
             let inner = (job.nodes.len() == 2).then_some((job.nodes.start, job.nodes.start + 1));
             for (first, second) in earlier.map(|node| (node, job.nodes.start)).chain(inner) {
                 self.nodes[first].after.push(second);

@@ -53,12 +53,15 @@ pub(super) struct Ruin {
 }
 
 impl Ruin {
-    pub fn among(project: &Project<'_>, movable: Vec<JobId>) -> Self {
-        let mut is_movable = vec![false; project.jobs.len()];
-        for &job in &movable {
-            is_movable[job] = true;
+    /// From now on, only these jobs are removed.
+    pub fn keep_to(&mut self, project: &Project<'_>, movable: impl Iterator<Item = JobId>) {
+        self.movable.clear();
+        self.movable.extend(movable);
+        self.is_movable.clear();
+        self.is_movable.resize(project.jobs.len(), false);
+        for &job in &self.movable {
+            self.is_movable[job] = true;
         }
-        Ruin { movable, is_movable, ..Ruin::default() }
     }
 
     pub fn jobs(&self) -> usize {

@@ -1,15 +1,17 @@
-//! The course of the search: a first schedule, annealing for the aim, and then for less travel and earlier ends.
+//! The course of the search: a first schedule of the required jobs, the choice of jobs if time is short, annealing for the
+//! aim, and then for less travel and earlier ends.
 
 use super::aim::{Aim, Score};
 use super::insertion::Inserter;
 use super::kept::{Kept, of_initial_routes, of_schedule};
 use super::model::Project;
 use super::ruin::{Order, Ruin};
-use super::timetable::{Preference, Timetable};
+use super::selection::Tier;
+use super::timetable::{Preference, Slot, Timetable};
 use crate::Random;
 use crate::effort::Effort;
 use crate::ids::JobId;
-use crate::problem::Time;
+use crate::problem::{NEVER, Time};
 use crate::schedule::{NoSchedule, Schedule};
 
 /// The default work for a hundred jobs, in nodes of a pass over the list, and how it grows with the jobs.
@@ -25,51 +27,78 @@ const POLISH: f64 = 0.12;
 const POLISH_HEAT: f64 = 0.1;
 /// Another search's schedule is replaced if polishing brings its sum below this share.
 const WORTHWHILE: f64 = 0.995;
-/// How many times the effort is spent again while jobs are late.
+/// How many times the effort is spent again while a few jobs are late, and how many these are.
 const PERSISTENCE: usize = 2;
+const FEW_LATE: usize = 5;
+/// If a greater share of the jobs is late in the first schedule, penalties would only spread the lateness.
+const OVERLOADED: f64 = 0.4;
+/// The least share of the effort that the aim gets for the chosen jobs.
+const AFTER_SELECTION: f64 = 0.2;
 /// The first and the last temperature, as shares of one seat's part in the objective.
 const HOT: f64 = 0.18;
 const COLD: f64 = 0.035;
 /// Rounds between two looks at whether to stop.
-const STOP_INTERVAL: u64 = 16;
+pub(super) const STOP_INTERVAL: u64 = 16;
 
-struct Search<'a> {
-    project: &'a Project<'a>,
-    effort: Effort<'a>,
-    random: Random,
-    inserter: Inserter,
-    ruin: Ruin,
-    /// By job: whether it is kept from the initial routes, and whether it is left out.
-    is_fixed: Vec<bool>,
-    is_left_out: Vec<bool>,
+pub(super) struct Search<'a> {
+    pub project: &'a Project<'a>,
+    pub effort: Effort<'a>,
+    pub random: Random,
+    pub inserter: Inserter,
+    pub ruin: Ruin,
+    /// By job: whether it is kept from the initial routes, and whether no schedule can have it.
+    pub is_fixed: Vec<bool>,
+    pub is_impossible: Vec<bool>,
     /// It has its starts.
-    best: Timetable,
+    pub best: Timetable,
 }
 
 /// The best timetable found. The jobs that it leaves out have no agents.
 pub(super) fn search<'a>(project: &'a Project<'a>, effort: Effort<'a>) -> Result<Timetable, NoSchedule> {
     let mut search = Search::new(project, of_initial_routes(project), effort);
     let aim = if project.has_urgency { Aim::service(project) } else { Aim::Makespan };
+    let is_needed = search.needed();
+    let has_choice =
+        search.open_jobs().any(|job| project.problem.jobs[job].worth.is_optional && !is_needed[job]);
     let bound = search.construct(&aim);
-    let whole = Cooling { bound, ..search.whole_effort(&aim) };
-    for _ in 0..=PERSISTENCE {
-        let until = search.inserter.work() as f64 + (1.0 - POLISH) * whole.work;
-        for _ in 0..COOLINGS {
-            let work = until - search.inserter.work() as f64;
-            // A cooling on the last crumbs of the effort would end where it has begun.
-            if work > POLISH * whole.work {
-                search.anneal(&aim, Cooling { work, ..whole });
+    let is_overloaded = search.is_overloaded();
+    if !is_overloaded {
+        // Optional jobs will change the schedule, so any that is on time will do.
+        let bound = if has_choice { Time::MAX } else { bound };
+        for _ in 0..=PERSISTENCE {
+            search.improve(&aim, bound, 1.0);
+            if !(1..=FEW_LATE).contains(&search.late_jobs()) {
+                break;
             }
         }
-        if aim.score(project, &search.best).is_feasible() {
-            break;
-        }
     }
+    let was_feasible = aim.score(project, &search.best).is_feasible();
     search.leave_out_late_jobs(&aim)?;
+    let mut spent = 0.0;
+    if !was_feasible {
+        spent += search.select(Tier::Required);
+    }
+    if has_choice {
+        spent += search.select(Tier::All);
+    }
+    let share = (1.0 - spent).max(AFTER_SELECTION);
+    if has_choice || !was_feasible {
+        search.improve(&aim, 0, share);
+    }
     if matches!(aim, Aim::Makespan) {
-        search.polish();
+        search.polish(share);
+    }
+    if has_choice || !was_feasible {
+        search.fill_up();
     }
     Ok(search.best)
+}
+
+/// Whether many jobs are late in a first schedule.
+pub(super) fn is_overloaded<'a>(project: &'a Project<'a>, effort: Effort<'a>) -> bool {
+    let mut search = Search::new(project, Kept::new(), effort);
+    search.construct(&Aim::Makespan);
+    search.is_overloaded()
 }
 
 /// Polishes another search's schedule. `None` unless that improves it: its order on the chargers may have been better.
@@ -84,8 +113,8 @@ pub(super) fn polish<'a>(
     let aim = Aim::polish(project, &search.best);
     let before = Some(aim.score(project, &search.best)).filter(|score| is_same && score.is_feasible())?;
     search.is_fixed.fill(false);
-    search.ruin = Ruin::among(project, search.movable());
-    search.polish();
+    search.note_movable();
+    search.polish(1.0);
     (aim.score(project, &search.best).guide < WORTHWHILE * before.guide).then_some(search.best)
 }
 
@@ -111,7 +140,7 @@ impl<'a> Search<'a> {
             inserter: Inserter::default(),
             ruin: Ruin::default(),
             is_fixed: vec![false; project.jobs.len()],
-            is_left_out: vec![false; project.jobs.len()],
+            is_impossible: vec![false; project.jobs.len()],
             best: Timetable::new(project, &rank),
         };
         let mut is_listed = vec![false; project.nodes.len()];
@@ -127,78 +156,137 @@ impl<'a> Search<'a> {
         }
         for (job, spec) in JobId::each(&project.jobs) {
             if spec.nodes.is_empty() || !is_listed[spec.nodes.start] {
-                search.leave_out(job);
+                search.rule_out(job);
             }
         }
         search
     }
 
-    /// Leaves out a job and those that come after it.
-    fn leave_out(&mut self, job: JobId) {
+    /// Leaves out a job and those that come after it, for good.
+    fn rule_out(&mut self, job: JobId) {
         let project = self.project;
         let mut open = vec![job];
         while let Some(job) = open.pop() {
-            if std::mem::replace(&mut self.is_left_out[job], true) {
-                continue;
+            if !std::mem::replace(&mut self.is_impossible[job], true) {
+                self.inserter.give_up(project, &mut self.best, job);
+                open.extend(&project.jobs[job].dependants);
             }
-            self.inserter.remove(project, &mut self.best, &[job]);
-            project.jobs[job].nodes.clone().for_each(|node| self.best.give_up(node));
-            let later = JobId::each(&project.problem.jobs).filter(|(_, other)| other.after.contains(&job));
-            open.extend(later.map(|(other, _)| other));
         }
     }
 
-    fn movable(&self) -> Vec<JobId> {
-        JobId::all(self.project.jobs.len())
-            .filter(|&job| !self.is_fixed[job] && !self.is_left_out[job])
-            .collect()
+    /// The jobs that some schedule may have.
+    pub fn open_jobs(&self) -> impl Iterator<Item = JobId> {
+        JobId::all(self.project.jobs.len()).filter(|&job| !self.is_impossible[job])
     }
 
-    /// Inserts every job once. Returns a lower bound of the makespan.
+    /// By job: whether it is required, or comes before one that is.
+    fn needed(&self) -> Vec<bool> {
+        let jobs = &self.project.problem.jobs;
+        let mut is_needed = vec![false; jobs.len()];
+        let mut open = Vec::from_iter(self.open_jobs().filter(|&job| !jobs[job].worth.is_optional));
+        while let Some(job) = open.pop() {
+            if !std::mem::replace(&mut is_needed[job], true) {
+                open.extend(&jobs[job].after);
+            }
+        }
+        is_needed
+    }
+
+    /// Lets the rounds remove the placed jobs that are not fixed.
+    pub fn note_movable(&mut self) {
+        let Search { project, best, is_fixed, ruin, .. } = self;
+        ruin.keep_to(
+            project,
+            JobId::all(project.jobs.len()).filter(|&job| !is_fixed[job] && best.has(project, job)),
+        );
+    }
+
+    fn late_jobs(&self) -> usize {
+        let is_late = |slot: &&Slot| slot.filled > 0 && slot.end > slot.due;
+        self.best.slots.iter().filter(is_late).count()
+    }
+
+    fn is_overloaded(&self) -> bool {
+        let with_deadlines =
+            self.best.slots.iter().filter(|slot| slot.filled > 0 && slot.due < NEVER).count();
+        self.late_jobs() > FEW_LATE.max((OVERLOADED * with_deadlines as f64) as usize)
+    }
+
+    /// Inserts every needed job once. Returns a lower bound of the makespan.
     fn construct(&mut self, aim: &Aim) -> Time {
-        let project = self.project;
+        let (project, is_needed) = (self.project, self.needed());
+        for job in JobId::all(project.jobs.len()).filter(|&job| !is_needed[job]) {
+            if !self.best.has(project, job) {
+                self.inserter.give_up(project, &mut self.best, job);
+            }
+        }
         self.inserter.time(project, &mut self.best, true);
         let bound = self.best.slots.iter().map(|slot| slot.end).max().unwrap_or(0);
         let mut work = 0;
-        for node in &project.nodes {
+        for node in project.nodes.iter().filter(|node| is_needed[node.job]) {
             work += node.duration * project.jobs[node.job].variants[0].seats.len() as Time;
         }
         // Travel is expected to add half as much again.
         let prices = aim.prices(bound.max(3 * work / (2 * project.robots().max(1) as Time)));
-        self.ruin.removed = self.movable();
+        self.ruin.removed = self.open_jobs().filter(|&job| is_needed[job] && !self.is_fixed[job]).collect();
         self.ruin.sort(project, &self.best, Some(Order::LeastSlackFirst), &mut self.random);
         for job in std::mem::take(&mut self.ruin.removed) {
-            if !self.is_left_out[job]
+            if !self.is_impossible[job]
                 && !self.inserter.insert(project, &mut self.best, job, prices, &mut self.random)
             {
-                self.leave_out(job);
+                self.rule_out(job);
             }
         }
-        self.ruin = Ruin::among(project, self.movable());
+        self.inserter.give_up_needless(project, &mut self.best, JobId::all(project.jobs.len()));
+        self.note_movable();
         self.inserter.time(project, &mut self.best, false);
-        if self.is_left_out.contains(&true) { 0 } else { bound }
+        if self.is_impossible.contains(&true) || project.has_urgency { 0 } else { bound }
     }
 
-    /// A cooling with all of the effort.
-    fn whole_effort(&self, aim: &Aim) -> Cooling {
-        let (project, best, jobs) = (self.project, &self.best, self.ruin.jobs() as f64);
+    /// Anneals for the aim with a share of the effort, or until a schedule that is on time meets the bound.
+    fn improve(&mut self, aim: &Aim, bound: Time, share: f64) {
+        let whole = Cooling { bound, ..self.cooling(aim, share) };
+        let until = self.inserter.work() as f64 + (1.0 - POLISH) * whole.work;
+        for _ in 0..COOLINGS {
+            let work = until - self.inserter.work() as f64;
+            // A cooling on the last crumbs of the effort would end where it has begun.
+            if work > POLISH * whole.work {
+                self.anneal(aim, Cooling { work, ..whole });
+            }
+        }
+    }
+
+    /// The default work and rounds for so many jobs.
+    pub fn effort_for(&self, jobs: usize) -> (f64, f64) {
+        let (factor, jobs) = (self.effort.factor, jobs as f64);
+        (factor * (WORK * (jobs / 100.0).powf(GROWTH)).min(MOST_WORK), factor * ROUNDS_PER_PAIR * jobs * jobs)
+    }
+
+    /// A cooling with a share of the effort.
+    fn cooling(&self, aim: &Aim, share: f64) -> Cooling {
+        let (project, best) = (self.project, &self.best);
+        let placed = || {
+            best.slots[..project.nodes.len()].iter().zip(&project.nodes).filter(|(slot, _)| slot.filled > 0)
+        };
+        let seats: usize = placed().map(|(slot, _)| slot.filled).sum();
         let objective = match aim {
             Aim::Makespan => best.totals.makespan as f64 * (project.robots() as f64).sqrt(),
             Aim::Sum { .. } => {
                 let on_the_way: Time = best.routes.iter().map(|route| route.on_the_way).sum();
-                (on_the_way + project.nodes.iter().map(|node| node.duration).sum::<Time>()) as f64
+                (on_the_way + placed().map(|(_, node)| node.duration).sum::<Time>()) as f64
             }
         };
+        let (work, rounds) = self.effort_for(self.ruin.jobs());
         Cooling {
-            work: self.effort.factor * (WORK * (jobs / 100.0).powf(GROWTH)).min(MOST_WORK),
-            rounds: self.effort.factor * ROUNDS_PER_PAIR * jobs * jobs,
-            heat: objective / project.seats.max(1) as f64,
+            work: share * work,
+            rounds: share * rounds,
+            heat: objective / seats.max(1) as f64,
             bound: 0,
         }
     }
 
-    fn polish(&mut self) {
-        let whole = self.whole_effort(&Aim::Makespan);
+    fn polish(&mut self, share: f64) {
+        let whole = self.cooling(&Aim::Makespan, share);
         let cooling = Cooling { work: POLISH * whole.work, heat: POLISH_HEAT * whole.heat, ..whole };
         self.anneal(&Aim::polish(self.project, &self.best), cooling);
     }
@@ -213,8 +301,7 @@ impl<'a> Search<'a> {
         for round in (0_u64..).take_while(|_| cooling.rounds > 0.0) {
             let spent = (self.inserter.work() - begun) as f64;
             let progress = (round as f64 / cooling.rounds).max(spent / cooling.work);
-            let is_optimal =
-                least.is_feasible() && self.best.totals.makespan <= cooling.bound && !project.has_urgency;
+            let is_optimal = least.is_feasible() && self.best.totals.makespan <= cooling.bound;
             if progress >= 1.0
                 || is_optimal
                 || self.ruin.jobs() == 0
@@ -257,17 +344,22 @@ impl<'a> Search<'a> {
         while !aim.score(project, &self.best).is_feasible() {
             let best = &self.best;
             // Leaving out kept jobs would be a poor repair. The caller tries again without keeping them.
-            if best.faults() > 0 || self.is_fixed.contains(&true) {
+            if best.faults() > 0
+                || JobId::all(project.jobs.len()).any(|job| self.is_fixed[job] && best.has(project, job))
+            {
                 return Err(NoSchedule::ImpossibleRoute);
             }
             let is_late = |&node: &usize| best.is_placed(node) && best.slots[node].end > best.slots[node].due;
             let finishes = (0..project.robots()).map(|robot| project.origin_node(robot) + 1);
             let late = best.order.iter().copied().chain(finishes).find(is_late).ok_or(NoSchedule::Late)?;
             let last = || project.nodes.get(best.seats[best.slots[late].first_seat].previous_node);
-            self.leave_out(project.nodes.get(late).or_else(last).ok_or(NoSchedule::ImpossibleRoute)?.job);
+            let job = project.nodes.get(late).or_else(last).ok_or(NoSchedule::ImpossibleRoute)?.job;
+            self.inserter.give_up(project, &mut self.best, job);
             self.inserter.time(project, &mut self.best, false);
         }
-        self.ruin = Ruin::among(project, self.movable());
+        self.inserter.give_up_needless(project, &mut self.best, JobId::all(project.jobs.len()));
+        self.inserter.time(project, &mut self.best, false);
+        self.note_movable();
         Ok(())
     }
 }

@@ -21,7 +21,11 @@ fn add(problem: &mut Problem, operations: &[Operation], seats: &[&[usize]], afte
         subjobs.push(Subjob { modes: vec![mode], ..Subjob::default() });
     }
     let recipe = Recipe { subjobs, is_crew: operations.len() == 1 };
-    problem.jobs.push(Job { recipes: vec![recipe], after: after.iter().copied().map(JobId).collect() });
+    problem.jobs.push(Job {
+        recipes: vec![recipe],
+        after: after.iter().copied().map(JobId).collect(),
+        ..Job::default()
+    });
 }
 
 fn at(site: usize, duration: Time) -> [Operation; 1] {

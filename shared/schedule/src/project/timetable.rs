@@ -5,7 +5,7 @@ use std::collections::BinaryHeap;
 use std::ops::Range;
 
 use super::model::{Fit, PRESENCE, Project};
-use crate::ids::{ANYWHERE, Site};
+use crate::ids::{ANYWHERE, JobId, Site};
 use crate::model::Recharge;
 use crate::problem::{Load, NEVER, Time};
 
@@ -198,11 +198,17 @@ impl Timetable {
         self.slots[node].filled > 0
     }
 
+    #[inline]
+    pub(crate) fn has(&self, project: &Project<'_>, job: JobId) -> bool {
+        project.jobs[job].nodes.clone().next().is_some_and(|node| self.is_placed(node))
+    }
+
     pub(crate) fn faults(&self) -> usize {
         self.routes.iter().map(|route| route.faults).sum()
     }
 
-    fn clear(&mut self, project: &Project<'_>, node: usize) {
+    /// Gives a node the demands of one that is removed, and is to be inserted.
+    pub(crate) fn clear(&mut self, project: &Project<'_>, node: usize) {
         let (spec, slot) = (&project.nodes[node], &mut self.slots[node]);
         (slot.first_seat, slot.filled) = (spec.first_seat, 0);
         (slot.earliest, slot.duration, slot.due) = (spec.earliest, spec.duration, spec.due);
@@ -218,10 +224,27 @@ impl Timetable {
         self.clear(project, node);
     }
 
-    /// Frees the other nodes from the deadline of one that is left out.
-    pub(crate) fn give_up(&mut self, node: usize) {
-        let slot = &mut self.slots[node];
-        (slot.earliest, slot.duration, slot.due) = (0, 1, NEVER);
+    /// Frees the other nodes from the demands of a removed job that is left out.
+    pub(crate) fn give_up(&mut self, project: &Project<'_>, job: JobId) {
+        for slot in &mut self.slots[project.jobs[job].nodes.clone()] {
+            (slot.earliest, slot.duration, slot.due) = (0, 1, NEVER);
+            (slot.end, slot.tail, slot.latest) = (slot.start + 1, 1, NEVER - 1);
+        }
+    }
+
+    /// Takes up a job that was given up, and gives it the times that a pass would.
+    pub(crate) fn take_up(&mut self, project: &Project<'_>, job: JobId) {
+        let nodes = project.jobs[job].nodes.clone();
+        for node in nodes.clone() {
+            self.clear(project, node);
+            let ready = project.nodes[node].before.iter().map(|&before| self.slots[before].end).max();
+            let slot = &mut self.slots[node];
+            slot.start = slot.earliest.max(ready.unwrap_or(0));
+            slot.end = slot.start + slot.duration;
+        }
+        for node in nodes.rev() {
+            self.find_tail(project, node);
+        }
     }
 
     /// Adds an agent to a node. In the agent's route, the node comes where the list has it.
@@ -352,22 +375,28 @@ impl Timetable {
             }
             self.order[at] = node;
         }
-        for (position, &node) in self.order.iter().enumerate().rev() {
-            let slot = &self.slots[node];
-            let (mut tail, mut due) = (0, slot.due);
-            for &later in &project.nodes[node].after {
-                let later = &self.slots[later];
-                (tail, due) = (tail.max(later.tail), due.min(later.latest));
-            }
-            for seat in slot.seats() {
-                let next = &self.seats[self.seats[seat].next];
-                let (way, later) = (next.leg + next.wait, &self.slots[next.node]);
-                (tail, due) = (tail.max(way + later.tail), due.min(later.latest - way));
-            }
-            let slot = &mut self.slots[node];
-            slot.tail = tail + slot.duration;
-            slot.latest = (due - slot.duration).max(slot.start);
-            slot.position = position;
+        for position in (0..self.order.len()).rev() {
+            let node = self.order[position];
+            self.find_tail(project, node);
+            self.slots[node].position = position;
         }
+    }
+
+    #[inline]
+    fn find_tail(&mut self, project: &Project<'_>, node: usize) {
+        let slot = &self.slots[node];
+        let (mut tail, mut due) = (0, slot.due);
+        for &later in &project.nodes[node].after {
+            let later = &self.slots[later];
+            (tail, due) = (tail.max(later.tail), due.min(later.latest));
+        }
+        for seat in slot.seats() {
+            let next = &self.seats[self.seats[seat].next];
+            let (way, later) = (next.leg + next.wait, &self.slots[next.node]);
+            (tail, due) = (tail.max(way + later.tail), due.min(later.latest - way));
+        }
+        let slot = &mut self.slots[node];
+        slot.tail = tail + slot.duration;
+        slot.latest = (due - slot.duration).max(slot.start);
     }
 }

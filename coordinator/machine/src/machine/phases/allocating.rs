@@ -1,5 +1,6 @@
 //! What is auctioned, and what becomes of the result.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -13,6 +14,7 @@ use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
 use lamma_planning::plan::given::GIVEN;
+use lamma_planning::plan::request::LeftOut;
 use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
 
@@ -40,6 +42,9 @@ impl Coordinator {
             // Reached and left behind before this plan: nothing to do, and nothing waits for it.
             subgoals[s].goal = Condition::TRUE;
             subgoals[s].after.clear();
+        }
+        for subgoal in subgoals.iter_mut().filter(|subgoal| self.has_lapsed(subgoal)) {
+            (subgoal.goal, subgoal.text) = (Condition::TRUE, Condition::TRUE.to_string());
         }
         let failing = self.mission.forbidden.iter();
         let failing =
@@ -97,16 +102,19 @@ impl Coordinator {
             && matches!(self.options.recovery, Recovery::None | Recovery::Retry)
         {
             Scope::KeptOnly
-        } else if recovering
-            || self.plans_for_preferences()
-            || self.has_arrivals()
-            || self.options.best_effort
-            || !self.mission.faults.is_empty()
-        {
+        } else if self.may_miss_jobs() || self.plans_for_preferences() {
             Scope::BestEffort
         } else {
             Scope::Everything
         }
+    }
+
+    /// Whether a plan is carried out that leaves out required jobs.
+    fn may_miss_jobs(&self) -> bool {
+        self.mission.first_plan.is_some()
+            || self.has_arrivals()
+            || self.options.best_effort
+            || !self.mission.faults.is_empty()
     }
 
     pub(crate) fn bans(&self) -> &[Ban] {
@@ -127,6 +135,7 @@ impl Coordinator {
         let preferring =
             self.mission.understanding.as_ref().filter(|_| self.bans().iter().any(Ban::is_preference));
         preferring.is_some_and(|understanding| self.judge(&understanding.goal, state).1)
+            && self.are_at_final_places(state)
     }
 
     /// The names of the preferences that were planned for and are violated.
@@ -156,7 +165,23 @@ impl Coordinator {
                 && self.planned_outcome(&planned.plan).is_none_or(|it| it.broken.or(it.unmet).is_none())
         };
         let is_enough = whole || planned.as_deref().is_ok_and(suffices);
-        if !is_enough && self.plans_for_preferences() {
+        // Then no required job has given way to an optional one.
+        let is_best = |planned: &&Planned| {
+            self.has_timed_rewards()
+                && (planned.has_chosen || planned.left_out.iter().all(|it| it.is_optional || it.proved))
+        };
+        let best = planned.as_deref().ok().filter(is_best);
+        if let Some(best) = best.filter(|_| !is_enough && !self.may_miss_jobs()) {
+            let missed = Vec::from_iter(best.left_out.iter().filter(|part| !part.is_optional));
+            let why = LeftOut::refusal(&missed);
+            return if missed.iter().any(|part| part.proved) {
+                self.infeasible(&why)
+            } else {
+                self.unplanned(why)
+            };
+        }
+        let keeps_rewards = best.is_some() || self.has_timed_rewards() && self.may_wait_for_arrival();
+        if !is_enough && !keeps_rewards && self.plans_for_preferences() {
             self.event(
                 EventKind::Note,
                 "no plan was found that satisfies the preferences: planning without them".to_owned(),
@@ -210,6 +235,7 @@ impl Coordinator {
         if self.is_written() {
             return self.write_as_allocated(allocation);
         }
+        let left_out = self.with_first_reasons(left_out);
         self.note_left_out(&left_out, withheld);
         self.mission.expected = if whole { 0 } else { self.facts_reached(&end) };
         self.mission.left_out = left_out;
@@ -243,10 +269,23 @@ impl Coordinator {
         }
     }
 
+    /// A job that a plan has left out will be overdue in a later one. That is neither the reason, nor a proof that it was
+    /// impossible.
+    fn with_first_reasons(&self, mut left_out: Vec<LeftOut>) -> Vec<LeftOut> {
+        let earlier = BTreeMap::from_iter(self.mission.left_out.iter().map(|part| (&part.facts, part)));
+        for part in left_out.iter_mut().filter(|part| part.proved && !self.timing.literals.is_empty()) {
+            if let Some(&first) = earlier.get(&part.facts).filter(|_| !self.mission.has_deferred) {
+                *part = first.clone();
+            }
+        }
+        left_out
+    }
+
     /// Whether nothing should be done without the absent robots. A part of a mission could break its order or preferences.
     fn needs_whole_team(&self, planned: &Result<Box<Planned>, NoAllocation>) -> bool {
         let mut subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
-        let is_entangled = subgoals.any(|subgoal| !subgoal.after.is_empty()) || self.plans_for_preferences();
+        let is_entangled = subgoals.any(|subgoal| !subgoal.after.is_empty())
+            || self.plans_for_preferences() && !self.has_timed_rewards();
         planned.as_ref().map_or(true, |planned| is_entangled && !planned.left_out.is_empty())
     }
 
@@ -279,7 +318,7 @@ impl Coordinator {
         if self.only_preferences_are_open(&self.final_state()) && self.constraint_outcome().unmet.is_none() {
             return self.succeed();
         }
-        let left_out = &self.mission.left_out;
+        let left_out = Vec::from_iter(self.mission.left_out.iter().filter(|part| !part.is_optional));
         let kind = match self.scope() {
             _ if left_out.iter().any(|part| part.proved) => OutcomeKind::Infeasible,
             Scope::KeptOnly => OutcomeKind::GoalNotReached,

@@ -125,6 +125,7 @@ impl Coordinator {
         self.mission.understanding = Some(if divide { understanding } else { understanding.undivided() });
         already.into_iter().for_each(|text| self.remark(text));
         self.write_understanding();
+        self.add_final_places();
     }
 
     /// The read-back of a goal that was given in PDDL.

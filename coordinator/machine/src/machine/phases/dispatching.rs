@@ -17,7 +17,10 @@ use crate::machine::phase::{Following, Phase};
 impl Coordinator {
     /// Everything that shall hold at the end.
     pub(crate) fn final_goal(&self) -> Condition {
-        self.mission.understanding.as_ref().map_or(Condition::TRUE, |u| u.final_goal())
+        let subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
+        Condition::And(
+            subgoals.filter(|it| it.lasting && !self.has_lapsed(it)).map(|it| it.goal.clone()).collect(),
+        )
     }
 
     /// Whether the goal holds in the present state, and not just by assumption.

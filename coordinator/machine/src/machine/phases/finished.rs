@@ -52,7 +52,7 @@ impl Coordinator {
         self.report_tidying();
         let constraints = self.constraint_outcome();
         let given_up = self.given_up(&constraints);
-        if kind == OutcomeKind::Success && !given_up.is_empty() {
+        if kind == OutcomeKind::Success && !given_up.is_empty() && !self.has_timed_rewards() {
             self.remark(format!("preferences given up: {}", given_up.join(", ")));
         }
         self.enter(Phase::Finished);
@@ -124,7 +124,7 @@ impl Coordinator {
             reason,
             metrics: self.metrics(kind, &goal),
             goal,
-            jobs: Vec::new(),
+            jobs: score.map_or_else(Vec::new, |score| self.job_results(score, &state)),
             understood: self.understood_result(),
             plan: self.plan_result(),
             time_ms,
@@ -236,7 +236,12 @@ impl Coordinator {
             let members = self.mission.who.get(&s).into_iter().flatten();
             members.map(|&m| self.name_of(AgentId(m as u16))).collect()
         };
-        let subtasks = understanding.subgoals.iter().enumerate().map(|(s, subgoal)| SubtaskResult {
+        let jobs = understanding
+            .subgoals
+            .iter()
+            .enumerate()
+            .filter(|(_, subgoal)| subgoal.final_place_of().is_none());
+        let subtasks = jobs.map(|(s, subgoal)| SubtaskResult {
             id: subgoal.id.clone(),
             text: subgoal.text.clone(),
             goal: vec![subgoal.goal.to_string()],

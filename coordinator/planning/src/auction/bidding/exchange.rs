@@ -46,11 +46,20 @@ pub(crate) enum Round {
 pub(crate) type Decision = Result<Assigned, Withheld>;
 
 /// The robot that it has chosen.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) struct Assigned {
     pub member: usize,
     /// If the order is binding: the member starts lots with lower turns first.
     pub turn: Option<usize>,
+    /// If it has chosen a whole crew: the members in the further seats, each with its turn.
+    pub partners: Vec<(usize, Option<usize>)>,
+}
+
+impl Assigned {
+    /// Each member with its turn, in the order of the seats.
+    pub fn turns(self) -> impl Iterator<Item = (usize, Option<usize>)> {
+        std::iter::once((self.member, self.turn)).chain(self.partners)
+    }
 }
 
 /// Holds the current round, and what the user's own methods have answered in this auction.
@@ -100,7 +109,7 @@ impl Exchange {
     }
 
     pub(crate) fn assigned(&self, lot: &Lot) -> Option<Decision> {
-        self.shared().assigned.get(&(lot.subgoal, lot.goal.to_string())).copied()
+        self.shared().assigned.get(&(lot.subgoal, lot.goal.to_string())).cloned()
     }
 
     /// Notes that a command of the user's has failed. Nobody is asked any more, and the first such reason is the outcome.

@@ -14,6 +14,7 @@ use crate::plan::Plan;
 use crate::plan::allocation::{Allocation, AllocationRule, PackageSpec};
 use crate::plan::award::{Award, MODELS_CHOICE};
 use crate::plan::lots::Lot;
+use crate::plan::request::LeftOut;
 use crate::plan::request::Planned;
 use crate::plan::team_plan::{PackageEnd, TeamPlan, ground_act};
 
@@ -74,7 +75,11 @@ impl Market<'_> {
         let ends = self.ends(&plan);
         let Plan { schedule, end, origin, .. } = plan;
         let plan = TeamPlan { ends, ..schedule };
-        let left_out = self.task.left_out.values().cloned().collect();
+        let mut left_out = Vec::new();
+        for (lot, part) in self.task.left_out.iter().map(|(&lot, part)| (&self.task.lots[lot], part)) {
+            let facts = lot.goal.conjuncts().into_iter().map(ToString::to_string).collect();
+            left_out.push(LeftOut { facts, is_optional: self.task.worth(lot).is_optional, ..part.clone() });
+        }
         let withheld = |&lot: &usize| Some((self.task.lots[lot].goal.to_string(), self.withheld(lot)?));
         Planned {
             withheld: self.task.left_out.keys().filter_map(withheld).collect(),
@@ -85,6 +90,7 @@ impl Market<'_> {
             is_by_model,
             origin,
             left_out,
+            has_chosen: self.is_project,
             unrestored: Vec::new(),
             has_traffic: self.has_traffic,
             allocator: self.allocator,

@@ -92,6 +92,8 @@ pub(crate) struct Market<'a> {
     pub has_only_plain_jobs: bool,
     /// Whether the scheduler has planned all jobs as a project, with their order, crews and set-ups.
     pub is_project: bool,
+    /// The lots that the scheduler has left out for lack of time or worth. No other allocator would do better with them.
+    pub passed_over: BTreeSet<usize>,
     /// Whether insertion has searched from the plan at hand, so that reinsertion would repeat that.
     pub has_inserted: bool,
     /// The order among the lots of a user's allocator.
@@ -118,6 +120,7 @@ impl<'a> Market<'a> {
             has_traffic: false,
             has_only_plain_jobs: false,
             is_project: false,
+            passed_over: BTreeSet::new(),
             has_inserted: false,
             order: Order::new(),
             kinds: kinds(model),

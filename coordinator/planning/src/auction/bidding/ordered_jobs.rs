@@ -1,10 +1,13 @@
 //! Jobs of a user's allocator that have prerequisites: how robots bid for them, and in which order they are planned.
 //!
-//! The allocator assigns all of them in one request. They are then planned in *stages*, each after the stages before it.
+//! The allocator assigns all of them in one request. A project schedules them together. Otherwise they are planned in
+//! *stages*, each after the stages before it.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
 use lamma_planner::WorldState;
+use lamma_structure::JobId;
 
 use super::exchange::Assigned;
 use super::market::Market;
@@ -12,7 +15,7 @@ use crate::plan::prerequisites::literals_of;
 
 impl Market<'_> {
     /// The lots that must be reached before this one, and are not yet.
-    pub(super) fn awaited_by(&self, lot: usize) -> impl Iterator<Item = usize> {
+    pub(crate) fn awaited_by(&self, lot: usize) -> impl Iterator<Item = usize> {
         let earlier = self.order.get(lot).into_iter().flatten().copied();
         earlier.filter(|&other| !self.task.lots[other].holds(self.model, &self.draft.state))
     }
@@ -66,13 +69,46 @@ impl Market<'_> {
 
     /// No plan can keep an order that contradicts the prerequisites, as that of an allocator which ignores them may.
     fn take_out_of_turn(&mut self, lot: usize) {
-        let Some(member) = self.turn(lot).and(self.assignee(lot)) else { return };
-        let lot = &self.task.lots[lot];
-        self.exchange.assign(lot, Ok(Assigned { member, turn: None }));
-        let (robot, goal) = (self.model.name(member), &lot.goal);
-        let note = format!(
-            "{robot} does {goal} earlier than the allocator has listed it, since other jobs wait for it"
-        );
-        self.task.notes.push(note);
+        let Some(assigned) = self.assigned(lot).filter(|it| it.turn.is_some()) else { return };
+        self.task.notes.push(self.out_of_turn(assigned.member, lot));
+        self.exchange.assign(&self.task.lots[lot], Ok(Assigned { turn: None, ..assigned }));
+    }
+
+    fn out_of_turn(&self, member: usize, lot: usize) -> String {
+        let (robot, goal) = (self.model.name(member), &self.task.lots[lot].goal);
+        format!("{robot} does {goal} earlier than the allocator has listed it, since other jobs wait for it")
+    }
+
+    /// For each job of a project: those that the allocator has listed just before it. A job that these wait for is taken out
+    /// of its turn, with a note. `lots` and `order` are by job.
+    pub(crate) fn listed_order(
+        &self,
+        lots: &[usize],
+        order: &[Vec<JobId>],
+    ) -> (Vec<Vec<JobId>>, Vec<String>) {
+        let mut turns = Vec::new();
+        for (job, &lot) in JobId::each(lots) {
+            let members = self.assigned(lot).into_iter().flat_map(Assigned::turns);
+            turns.extend(members.filter_map(|(member, turn)| Some((turn?, member, job))));
+        }
+        turns.sort_unstable();
+        let (mut follows, mut notes, mut latest) =
+            (vec![Vec::new(); lots.len()], Vec::new(), BTreeMap::new());
+        for (_, member, job) in turns {
+            let Some(previous) = latest.insert(member, job) else { continue };
+            let (mut open, mut awaited) = (vec![previous], BTreeSet::new());
+            while let Some(later) = open.pop() {
+                open.extend(
+                    order[later].iter().chain(&follows[later]).filter(|&&earlier| awaited.insert(earlier)),
+                );
+            }
+            if awaited.contains(&job) {
+                latest.insert(member, previous);
+                notes.push(self.out_of_turn(member, lots[job]));
+            } else {
+                follows[job].push(previous);
+            }
+        }
+        (follows, notes)
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_planner::WorldState;
+use lamma_structure::RobotId;
 use lamma_structure::{JobId, Time};
 
 use super::exchange::{Assigned, Decision};
@@ -29,7 +30,7 @@ impl Market<'_> {
         self.assigned(lot)?.turn
     }
 
-    fn assigned(&self, lot: usize) -> Option<Assigned> {
+    pub(super) fn assigned(&self, lot: usize) -> Option<Assigned> {
         self.decision(lot)?.ok()
     }
 
@@ -58,19 +59,23 @@ impl Market<'_> {
         for &lot in lots {
             if let Some(withheld) = self.withheld(lot) {
                 let why = withheld.reason(&self.task.lots[lot].goal.to_string());
-                self.task.left_out.insert(lot, LeftOut { why, proved: false });
+                self.task.left_out.insert(lot, LeftOut::new(why, false));
             }
         }
     }
 
     /// Why the plan does not keep that order. A job starts with the first step that serves it alone.
     pub(crate) fn broken_order(&self, plan: &Plan) -> Option<String> {
+        // A project keeps the order itself, and may set a robot up for a job before an earlier one.
+        if self.is_project {
+            return None;
+        }
         let (mut started, mut latest) = (BTreeSet::new(), BTreeMap::new());
         for (step, lots) in plan.steps.iter().zip(&plan.trace.serves) {
             let Some(&lot) = lots.first().filter(|lot| lots.len() == 1 && !started.contains(*lot)) else {
                 continue;
             };
-            let Some(Assigned { member, turn: Some(turn) }) = self.assigned(lot) else { continue };
+            let Some(Assigned { member, turn: Some(turn), .. }) = self.assigned(lot) else { continue };
             if member != step.agent || self.model.is_move(&step.action.act) {
                 continue;
             }
@@ -116,11 +121,17 @@ impl Market<'_> {
             let bids = durations.map(|(robot, time)| (analysis.members[robot], time)).collect();
             let details = catalogue.details(job, deadlines[job.0], self.request.now);
             let carried = catalogue.carriers[job].is_some();
-            jobs.insert(lot, OpenJob { details, carried, ..self.open_job(lot, bids) });
+            let names = |robots: &BTreeSet<RobotId>| {
+                robots.iter().map(|&robot| analysis.name(robot).to_string()).collect()
+            };
+            let seats = catalogue.seats(job).iter().map(names).collect();
+            jobs.insert(lot, OpenJob { details, carried, seats, ..self.open_job(lot, bids) });
         }
         self.ask_allocator(jobs, Some(&mut *catalogue));
         for (job, &lot) in JobId::each(lots) {
-            catalogue.keep_to(job, self.assignee(lot).and_then(|member| analysis.robot_of(member)));
+            let members = self.assigned(lot).into_iter().flat_map(Assigned::turns);
+            catalogue
+                .keep_to(job, &Vec::from_iter(members.filter_map(|(member, _)| analysis.robot_of(member))));
         }
     }
 
@@ -252,9 +263,14 @@ impl Market<'_> {
                 for (lot, choice) in lots.iter().zip(chosen.jobs) {
                     let decision = match choice {
                         Ok(robots) => {
-                            let (robot, position) = robots[0].clone();
-                            let Some(member) = self.model.member(&Name::new(robot)) else { continue };
-                            Ok(Assigned { member, turn: chosen.is_ordered.then_some(earlier + position) })
+                            let mut members = robots.into_iter().filter_map(|(robot, position)| {
+                                Some((
+                                    self.model.member(&Name::new(robot))?,
+                                    chosen.is_ordered.then_some(earlier + position),
+                                ))
+                            });
+                            let Some((member, turn)) = members.next() else { continue };
+                            Ok(Assigned { member, turn, partners: members.collect() })
                         }
                         Err(withheld) => Err(withheld),
                     };
@@ -273,7 +289,7 @@ impl Market<'_> {
             carried: false,
             after: Vec::new(),
             seats: Vec::new(),
-            reward: None,
+            reward: Some(self.task.worth(&self.task.lots[lot]).reward).filter(|reward| *reward > 0.0),
             id: job_id(lot),
             goal: self.task.lots[lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
             bids: bids

@@ -6,6 +6,7 @@
 
 use std::sync::atomic::AtomicBool;
 
+use lamma_pddl::Formula;
 use lamma_pddl::{Hints, TimedLiteral, Timing};
 use lamma_planner::{Countdown, Invalid};
 use lamma_protocol::Awaited;
@@ -17,6 +18,7 @@ use crate::plan::allocation::NoAllocation;
 use crate::plan::constraints::judge;
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
+use crate::plan::request::ActiveConstraints;
 use crate::plan::request::{Hinted, Planned, Request};
 use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::TeamPlan;
@@ -29,7 +31,9 @@ pub fn plan<'a>(
 ) -> Course<'a, Result<Planned, NoAllocation>> {
     Box::pin(async move {
         let written = request.with_invariants_monitored().map_err(gave_up)?;
-        if written.constraints.monitors.is_empty() {
+        let ActiveConstraints { monitors, preferred, .. } = &written.constraints;
+        let is_hard = |formula: &Formula| !formula.hard().is_empty();
+        if preferred.is_empty() && !monitors.iter().any(|monitor| monitor.formulas().iter().any(is_hard)) {
             return delays::plan(written, exchange, cancel).await;
         }
         let countdown = Countdown::from(written.time);

@@ -195,7 +195,8 @@ fn is_to_be_improved(request: &Request, plan: &Plan) -> bool {
 /// The plan after the improvers, without needless side effects.
 async fn polish(market: &mut Market<'_>, mut plan: Plan, countdown: Countdown) -> Plan {
     let (request, model) = (market.request, market.model);
-    if is_to_be_improved(request, &plan) {
+    // The improvers know a fixed goal, and would drop the steps that set a late load down.
+    if is_to_be_improved(request, &plan) && market.passed_over.is_empty() {
         plan = improve(market, plan, countdown).await;
     }
     if may_change(request)
@@ -256,7 +257,10 @@ fn allocate<'s, 'a: 's>(
             if let Some(why) = attempts.exchange.failure() {
                 return Err(NoAllocation::GaveUp(why));
             }
-            if allocator.stage().is_off() {
+            // Awarding one job after the other cannot keep deadlines that the scheduler has missed.
+            if attempts.lateness.is_some() && allocator.stage() == PlanningStage::Sequential {
+                continue;
+            } else if allocator.stage().is_off() {
                 if attempts.why.is_empty() {
                     attempts.why = format!("the {} allocator is disabled", allocator.name());
                 }
@@ -285,6 +289,9 @@ fn allocate<'s, 'a: 's>(
                 }
                 Err(Failure::Final(end)) => return Err(end),
             }
+        }
+        if let Some(why) = attempts.lateness {
+            return Err(NoAllocation::GaveUp(why));
         }
         let timer = StageTimer::start();
         if let Err(Failure::Final(end)) = give_up_late_lots(&mut attempts).await {

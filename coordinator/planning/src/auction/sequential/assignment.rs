@@ -124,7 +124,7 @@ impl Assignment {
             let modes: Vec<Mode> = users.into_iter().map(mode).collect();
             let recipe = (!modes.is_empty())
                 .then(|| Recipe { subjobs: vec![Subjob { modes, ..Subjob::default() }], is_crew: false });
-            Job { recipes: Vec::from_iter(recipe), after: Vec::new() }
+            Job { recipes: Vec::from_iter(recipe), ..Job::default() }
         };
         let jobs = self.jobs.iter().map(job).collect();
         Problem { robots, groups, jobs, networks: vec![network], makespan_weight, ..Problem::default() }

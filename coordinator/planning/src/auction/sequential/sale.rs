@@ -70,8 +70,11 @@ impl Market<'_> {
             for subgoal in (0..subgoals.len()).filter(|&it| depths[it] + 1 == depth && needs_milestone[it]) {
                 self.sell_together(subgoal, reached).await?;
             }
+            // A robot goes to its final place after all its work.
+            let depth_of =
+                |it: usize| if subgoals[it].final_place_of().is_some() { deepest } else { depths[it] };
             let due = |&lot: &usize| {
-                depths[self.task.lots[lot].subgoal] == depth && kept.get(lot).is_none_or(Option::is_none)
+                depth_of(self.task.lots[lot].subgoal) == depth && kept.get(lot).is_none_or(Option::is_none)
             };
             let mut wave: Vec<usize> = self.task.wanted().filter(due).collect();
             wave.retain(|&lot| {
@@ -162,7 +165,7 @@ impl Market<'_> {
         let earlier = task.left_out.iter().find(|(other, _)| after.contains(&task.lots[**other].subgoal));
         let Some((&other, &LeftOut { proved, .. })) = earlier else { return true };
         let why = format!("{} must wait for {}", task.text(&task.lots[lot]), task.text(&task.lots[other]));
-        task.left_out.insert(lot, LeftOut { why, proved });
+        task.left_out.insert(lot, LeftOut::new(why, proved));
         false
     }
 
@@ -318,8 +321,8 @@ impl Market<'_> {
         if let Some(nothing) = self.trial(lot, &[]) {
             return Ok(nothing);
         }
-        let unproved = |why| LeftOut { why, proved: false };
-        let proved = |why| LeftOut { why, proved: true };
+        let unproved = |why| LeftOut::new(why, false);
+        let proved = |why| LeftOut::new(why, true);
         let own = self.task.lots[index].clone();
         if self.request.scope == Scope::KeptOnly {
             return Err(unproved(format!("this recovery policy does not replan {}", self.task.text(&own))));

@@ -29,6 +29,10 @@ const REORDERINGS: usize = 2;
 /// work finds more whole plans, and keeps the robots waiting where there is none.
 const WITH_A_PLAN: u64 = optimise::BRIEF_SEARCH;
 const WITH_A_PUNCTUAL_PART: u64 = 3 * optimise::BRIEF_SEARCH;
+/// Where the scheduler misses a deadline, a hand-over or an overlap of steps may keep it. The other allocators look for one
+/// among up to so many lots, and joint search with so much work.
+const MOST_LATE_LOTS: usize = 20;
+const WHEN_LATE: u64 = optimise::BRIEF_SEARCH / 4;
 
 /// Awards all jobs at once, where the world has a structure that it knows.
 pub(crate) struct Scheduler;
@@ -76,12 +80,9 @@ async fn schedule_bids<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fail
     // Without an order among the sub-goals, kept steps are scheduled anew with the rest. With one, each wave of lots is
     // scheduled after the steps before it.
     let is_one_wave = depths(&request.subgoals).iter().all(|&depth| depth == 0)
-        && attempts.order.is_empty()
         && (request.is_online || request.subgoals.iter().all(|subgoal| subgoal.lasting));
-    let sold = if is_one_wave {
-        let mut market = attempts.market();
-        let lots = Vec::from_iter(market.task.wanted());
-        tender::hold(&mut market, &lots, &lots, &request.kept, attempts.countdown).await?;
+    let at_once = if is_one_wave { schedule_at_once(attempts).await? } else { None };
+    let sold = if let Some(market) = at_once {
         // Jobs that the scheduler cannot represent are better inserted among the others than appended to them.
         if let Some(unfit) = market.unscheduled.clone().filter(|_| Insertion::comes_first(attempts))
             && let Ok(sold) = Insertion::sell(attempts).await
@@ -100,6 +101,22 @@ async fn schedule_bids<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fail
             attempts.partial.take_if(|partial| partial.market.is_scheduled).ok_or(Failure::Declined(why))
         }
         sold => sold,
+    }
+}
+
+/// The market with a schedule for all lots. `None` if the ordered jobs of a user's allocator have to be planned in stages.
+async fn schedule_at_once<'a>(attempts: &mut Attempts<'a>) -> Result<Option<Market<'a>>, Failure> {
+    let mut market = attempts.market();
+    let lots = Vec::from_iter(market.task.wanted());
+    match tender::hold(&mut market, &lots, &lots, &attempts.request.kept, attempts.countdown).await {
+        Ok(()) => Ok(Some(market)),
+        Err(Unfit::Late { why, is_proved: true }) => Err(Failure::Final(NoAllocation::Infeasible(why))),
+        Err(Unfit::Late { why, .. }) if lots.len() > MOST_LATE_LOTS || !attempts.is_small() => {
+            Err(Failure::Final(NoAllocation::GaveUp(why)))
+        }
+        Err(Unfit::Late { why, .. }) => Err(Failure::Declined(attempts.lateness.insert(why).clone())),
+        Err(_) if !attempts.order.is_empty() => Ok(None),
+        Err(unfit) => Err(unfit.into()),
     }
 }
 
@@ -169,7 +186,7 @@ pub(crate) async fn give_up_late_lots(attempts: &mut Attempts<'_>) -> Result<(),
         // A late step may serve several lots, such as a goal and its `within`. It stays until all of them are given up.
         let failed = std::mem::take(&mut attempts.failed);
         let Some(late) = failed.into_iter().find(|lot| !attempts.dropped.contains_key(lot)) else { break };
-        attempts.dropped.insert(late, LeftOut { why: attempts.why.clone(), proved: false });
+        attempts.dropped.insert(late, LeftOut::new(attempts.why.clone(), false));
         if let Err(Failure::Final(end)) = SequentialAuction::once(attempts).await {
             return Err(Failure::Final(end));
         }
@@ -226,7 +243,7 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
         Some(why) => Err(NoAllocation::Infeasible(why)),
         // Joint search knows only the final state, so an order or named robots get one lot after the other instead.
         None if !request.is_unconstrained() => {
-            if PlanningStage::Sequential.is_off() {
+            if PlanningStage::Sequential.is_off() || attempts.lateness.is_some() {
                 return Err(attempts.declined());
             }
             attempts.allocator = SequentialAuction.name();
@@ -244,7 +261,9 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
             attempts.exchange.enter(Stage::Planning).await;
             let left = attempts.countdown.left().unwrap_or(Duration::MAX);
             let countdown = Countdown::from(if is_all_or_nothing { left } else { left / 2 });
-            if is_all_or_nothing || attempts.partial.is_none() {
+            if attempts.lateness.is_some() {
+                optimise::plan_jointly_within(&market.task, WHEN_LATE, countdown)
+            } else if is_all_or_nothing || attempts.partial.is_none() {
                 optimise::plan_jointly(&market.task, countdown)
             } else {
                 let work = if had_plan { WITH_A_PLAN } else { WITH_A_PUNCTUAL_PART };
@@ -254,12 +273,14 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
     };
     match result {
         Ok(plan) => Ok(Sold { market, plan }),
-        Err(proof @ NoAllocation::Infeasible(_)) if is_all_or_nothing => Err(Failure::Final(proof)),
+        Err(NoAllocation::Infeasible(why)) if is_all_or_nothing => {
+            Err(Failure::Final(NoAllocation::Infeasible(attempts.lateness.take().unwrap_or(why))))
+        }
         Err(NoAllocation::Infeasible(why)) => {
             let mut left_out =
                 attempts.partial.iter_mut().flat_map(|sold| sold.market.task.left_out.values_mut());
             if let Some(first) = left_out.find(|left| !left.proved) {
-                *first = LeftOut { why: why.clone(), proved: true };
+                *first = LeftOut::new(why.clone(), true);
             }
             Err(Failure::Declined(why))
         }

@@ -18,6 +18,7 @@ use crate::mission::result::Origin;
 use crate::operations::Unfit;
 use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::eliminate::without_needless_steps;
+use crate::plan::jobs::separated;
 use crate::plan::jobs::{Order, divided};
 use crate::plan::keep::kept_plan;
 use crate::plan::lots::{Lot, lots};
@@ -76,6 +77,8 @@ pub(crate) struct Attempts<'a> {
     pub why: String,
     /// Why the trials of a goal that has crews gave no schedule.
     pub no_crews: Option<Unfit>,
+    /// The jobs that the scheduler could not fit in time, in words. It is the reason if no allocator finds a plan.
+    pub lateness: Option<String>,
     /// The best incomplete plan so far: it leaves out the fewest lots, of which some are not proved unreachable.
     pub partial: Option<Sold<'a>>,
 }
@@ -90,7 +93,10 @@ impl<'a> Attempts<'a> {
     ) -> Result<Self, NoAllocation> {
         // A team of one has nothing to divide.
         let cut = if request.ma_pddl && request.team.members.len() == 1 { Cut::Whole } else { request.cut };
-        let lots = lots(model, &request.subgoals, cut)?;
+        let mut lots = lots(model, &request.subgoals, cut)?;
+        if cut == Cut::Parts {
+            lots = separated(DecomposedTask::new(request, model, lots, cancel));
+        }
         let is_divided = request.allocator.is_some() && cut == Cut::Parts && request.scope != Scope::KeptOnly;
         let (lots, order) =
             if is_divided { divided(model, &request.subgoals, lots) } else { (lots, Order::new()) };
@@ -110,6 +116,7 @@ impl<'a> Attempts<'a> {
             dead_end: None,
             why: String::new(),
             no_crews: None,
+            lateness: None,
             partial: None,
         })
     }
@@ -215,7 +222,9 @@ impl<'a> Attempts<'a> {
     fn note_left_out(&mut self, market: &Market<'_>, are_needed: bool) -> Result<bool, Failure> {
         let mut is_complete = true;
         for (&lot, left_out) in market.task.left_out.range(..self.lots.len()).rev() {
-            if market.withheld(lot).is_some() {
+            if market.passed_over.contains(&lot) {
+                continue;
+            } else if market.withheld(lot).is_some() {
                 self.dropped.insert(lot, left_out.clone());
             } else if !left_out.proved {
                 is_complete = false;

@@ -38,7 +38,7 @@ pub(super) fn assign(
         let subjobs =
             if task.roles.is_empty() { vec![seat(&0)] } else { task.roles.iter().map(seat).collect() };
         let after = task.after.iter().copied().collect();
-        problem.jobs.push(Job { recipes: vec![Recipe { subjobs, is_crew: true }], after });
+        problem.jobs.push(Job { recipes: vec![Recipe { subjobs, is_crew: true }], after, ..Job::default() });
     }
     let schedule = lamma_schedule::solve(&problem, effort)?;
     if !schedule.left_out.is_empty() {

@@ -42,8 +42,12 @@ pub(crate) fn critical_path(task: &DecomposedTask<'_>) -> Option<f64> {
     if task.lots.len() > MOST_LOTS || !task.request.constraints.optional.is_empty() {
         return None;
     }
+    critical_path_of(task, &Lot::all(task.wanted().map(|lot| &task.lots[lot])))
+}
+
+/// No plan that reaches this goal is shorter.
+pub(crate) fn critical_path_of(task: &DecomposedTask<'_>, goal: &Lot) -> Option<f64> {
     let model = task.model;
-    let goal = Lot::all(task.wanted().map(|lot| &task.lots[lot]));
     let (domain, skills) = model.team.joint(&task.request.available);
     let domain = relaxed(model, domain);
     let in_domain = objects_in(&domain);

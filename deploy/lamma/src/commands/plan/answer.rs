@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use lamma_planner::validate::CostKind;
+use lamma_planning::central::constrained_task::WrittenTask;
 use lamma_protocol::counted;
-use lamma_team::constrained_task::WrittenTask;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::output::OutputFile;

@@ -14,7 +14,7 @@ use lamma_planner::{
     solve_anytime,
 };
 
-use crate::constrained_task::{ConstrainedTask, Occupancy, SearchTask};
+use super::constrained_task::{ConstrainedTask, Occupancy, SearchTask};
 
 /// Up to so many preferences every set is tried; each further preference would double their number. Beyond it, one
 /// preference at a time is added or dropped while that improves the metric.
