@@ -145,6 +145,17 @@ BENCHMARKS = {
     ),
     "mixed-teams": mixed_teams,
     "mixed-teams-large": variant(mixed_teams, "the same with 18 robots", "--size=3 --seeds=9"),
+    "combined": Benchmark(
+        "500 random sites under arrivals, faults and overload, replayed by a checker",
+        "tests/benchmarks/combined/campaign.py",
+        higher=("succeeded", "jobs done"),
+    ),
+    "rewards": Benchmark(
+        "overloaded sites with 12 jobs beside the optimum, and one with 500 beside a greedy scheduler",
+        "tests/benchmarks/rewards/overloaded.py",
+        higher=("mean ratio", "reward"),
+        times=("CPU, s",),
+    ),
     "records": Benchmark(
         "sites with crews, tools, order and windows, beside the best known schedules; `-- --cpsat 60` measures CP-SAT",
         f"{RECORDS}/best_known.py {{data}}/records",

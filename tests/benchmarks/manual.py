@@ -52,6 +52,8 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "large": [benchmark("large")],
         "arrivals": [benchmark("couriers"), benchmark("dense-arrivals"), benchmark("repair-cost")],
         "mixed-teams": [benchmark("mixed-teams"), benchmark("mixed-teams-large")],
+        "rewards": [benchmark("rewards"), benchmark("rewards", "small", "--pddl")],
+        "combined": [benchmark("combined")],
         "modes": [benchmark("modes", "--jobs=2")],
         "service": [benchmark("service")],
         "suite-1": [[lamma, "fault", "suite", "1", "--out=suite-1"]],
