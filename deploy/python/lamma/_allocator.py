@@ -14,7 +14,7 @@ from typing import Any, TextIO
 
 @dataclass(frozen=True, eq=False)
 class Job:
-    """A part of the goal that one robot is to take."""
+    """A part of the goal that one robot or one crew is to take."""
 
     id: str
     goal: tuple[str, ...]
@@ -35,11 +35,15 @@ class Job:
     """Whether its load is on board. Only the carrier has a bid then, and it can be neither deferred nor declined."""
     after: tuple[str, ...] = ()
     """The ids of the jobs that must be done first, by any robot. The bids assume that they are done."""
+    seats: tuple[tuple[str, ...], ...] = ()
+    """For a job that takes a crew: the robots that can fill each seat. `bids` has those of the first."""
+    reward: float | None = None
+    """Only an optional job has one. Leaving such a job out of the answer declines it."""
 
 
 @dataclass(frozen=True)
 class Assignment:
-    """An answer that does not give every job to a robot. Each job, or its id, appears exactly once."""
+    """An answer that enforces its order, or does not give every job to a robot. It lists jobs or their ids."""
 
     robots: Mapping[str, Sequence[Job | str]]
     """The jobs of each robot."""
@@ -47,6 +51,8 @@ class Assignment:
     """These are offered again at the next arrival or fault, or when a robot finishes its list."""
     declined: Sequence[Job | str] = ()
     """These are not offered again, and count as unreached."""
+    ordered: bool = False
+    """Whether each robot starts its jobs in the order of its list. Otherwise lamma sequences them."""
 
 
 def _job(job: Mapping[str, Any]) -> Job:
@@ -56,7 +62,8 @@ def _job(job: Mapping[str, Any]) -> Job:
         window = (earliest, math.inf if latest is None else latest)
     details = job.get("from"), job.get("to"), job.get("work"), window
     state = job.get("arrived", 0.0), job.get("carried", False), tuple(job.get("after", ()))
-    return Job(job["id"], tuple(job["goal"]), job["bids"], *details, *state)
+    seats = tuple(tuple(seat) for seat in job.get("seats", ()))
+    return Job(job["id"], tuple(job["goal"]), job["bids"], *details, *state, seats, job.get("reward"))
 
 
 class Situation:
@@ -113,12 +120,12 @@ class Situation:
 _Assignment = Mapping[str, Sequence[Job | str]] | Assignment
 
 
-def _answer(assigned: _Assignment, ordered: bool) -> dict[str, object]:
+def _answer(assigned: _Assignment, ordered: bool = False) -> dict[str, object]:
     def ids(jobs: Sequence[Job | str]) -> list[str]:
         return [job.id if isinstance(job, Job) else job for job in jobs]
 
     whole = assigned if isinstance(assigned, Assignment) else Assignment(assigned)
-    optional = {"ordered": ordered, "deferred": ids(whole.deferred), "declined": ids(whole.declined)}
+    optional = {"ordered": bool(ordered or whole.ordered), "deferred": ids(whole.deferred), "declined": ids(whole.declined)}
     robots = {robot: ids(own) for robot, own in whole.robots.items()}
     return {"type": "assignment", "robots": robots} | {key: value for key, value in optional.items() if value}
 
@@ -142,10 +149,10 @@ def serve_allocator(
     """Answer lamma's requests until it ends the program.
 
     `allocate(robots, jobs)` or `allocate(robots, jobs, situation)` returns the jobs, or their ids, by robot. Each job
-    must go to exactly one robot that has a bid for it, unless the function returns an `Assignment` that defers or
-    declines it. What the function prints goes to stderr.
+    must go to one robot that has a bid for it, or to one for each of its `seats`, unless it has a `reward` or the
+    function returns an `Assignment` that defers or declines it. What the function prints goes to stderr.
 
-    With `ordered`, each robot starts its jobs in the order of its list. Otherwise lamma sequences them.
+    `ordered` sets `Assignment.ordered` for every answer.
     """
     function: Callable[..., _Assignment] = allocate
     for line in sys.stdin:

@@ -126,7 +126,7 @@ class Callbacks:
             assigned = function(robots, [_job(job) for job in request["jobs"]], *situation)
             if not isinstance(assigned, Mapping | Assignment):
                 raise TypeError(f"an allocator must return the jobs by robot, or an Assignment, not {assigned!r}")
-            _send(stream, _answer(assigned, ordered=False))
+            _send(stream, _answer(assigned))
         finally:
             with contextlib.suppress(ConnectionError):
                 stream.close()

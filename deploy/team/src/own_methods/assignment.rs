@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use lamma_planning::plan::own_methods::{AllocatorRequest, Assignment, OpenJob, TravelTimes, Withheld};
+use lamma_schedule::Matching;
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
@@ -41,6 +42,13 @@ pub(super) enum Nonsense {
     NotAccepted(String),
     #[error("assigned {job} to {robot}, which did not bid for it")]
     NoBid { job: String, robot: String },
+    #[error(
+        "assigned {job} to {robots}, but it takes a crew of {seats}; list it for one robot of each of its `seats`, or \
+         only for one robot that bid for it"
+    )]
+    CrewSize { job: String, robots: String, seats: usize },
+    #[error("assigned {job} to {robots}, which cannot fill its seats; the seat for {seat} stays empty")]
+    EmptySeat { job: String, robots: String, seat: String },
     #[error(r#"asked `{0}`, which is not {{"type": "travel", "robot": "ROBOT", "places": ["PLACE"]}}"#)]
     UnreadableQuestion(String),
     #[error(
@@ -129,24 +137,25 @@ pub(super) fn read(line: &str, request: &AllocatorRequest) -> Result<Assignment,
     let Answer::Assignment { robots: lists, ordered, deferred, declined } =
         serde_json::from_str(line).map_err(unreadable)?;
     let by_id: BTreeMap<&String, &OpenJob> = jobs.iter().map(|job| (&job.id, job)).collect();
-    let mut chosen = BTreeMap::new();
+    let mut named: BTreeMap<&String, Vec<(String, usize)>> = BTreeMap::new();
     for (robot, ids) in &lists {
         if request.robots.iter().all(|offered| offered.name != *robot) {
             return Err(Nonsense::UnknownRobot(excerpt(robot)));
         }
         for (position, id) in ids.iter().enumerate() {
             let job = by_id.get(id).ok_or_else(|| Nonsense::UnknownJob(excerpt(id)))?;
-            if chosen.insert(id, Ok(vec![(robot.clone(), position)])).is_some() {
+            let robots = named.entry(id).or_default();
+            if robots.iter().any(|(earlier, _)| earlier == robot || job.seats.is_empty()) {
                 return Err(Nonsense::Twice(described(job)));
-            } else if !job.bids.contains_key(robot) {
-                return Err(Nonsense::NoBid { job: described(job), robot: robot.clone() });
             }
+            robots.push((robot.clone(), position));
         }
     }
-    for (ids, withheld) in [(&deferred, Withheld::Deferred), (&declined, Withheld::Declined)] {
+    let mut withheld = BTreeMap::new();
+    for (ids, how) in [(&deferred, Withheld::Deferred), (&declined, Withheld::Declined)] {
         for id in ids {
             let job = by_id.get(id).ok_or_else(|| Nonsense::UnknownJob(excerpt(id)))?;
-            if chosen.insert(id, Err(withheld)).is_some() {
+            if named.contains_key(id) || withheld.insert(id, how).is_some() {
                 return Err(Nonsense::Twice(described(job)));
             } else if !request.may_withhold {
                 return Err(Nonsense::NotAccepted(described(job)));
@@ -155,9 +164,49 @@ pub(super) fn read(line: &str, request: &AllocatorRequest) -> Result<Assignment,
             }
         }
     }
-    let place_of =
-        |job: &OpenJob| chosen.get(&job.id).cloned().ok_or_else(|| Nonsense::Unassigned(described(job)));
-    Ok(Assignment { jobs: jobs.iter().map(place_of).collect::<Result<_, _>>()?, is_ordered: ordered })
+    let mut decisions = Vec::new();
+    for job in jobs {
+        decisions.push(match (named.remove(&job.id), withheld.get(&job.id)) {
+            (Some(robots), _) => Ok(seated(job, robots)?),
+            (None, Some(how)) => Err(*how),
+            (None, None) if job.reward.is_none() || !request.may_withhold => {
+                return Err(Nonsense::Unassigned(described(job)));
+            }
+            (None, None) if job.carried => return Err(Nonsense::Carried(described(job))),
+            (None, None) => Err(Withheld::Declined),
+        });
+    }
+    Ok(Assignment { jobs: decisions, is_ordered: ordered })
+}
+
+/// The robots in whose lists a job stands, in the order of its seats.
+fn seated(job: &OpenJob, named: Vec<(String, usize)>) -> Result<Vec<(String, usize)>, Nonsense> {
+    let robots = || excerpt(&Vec::from_iter(named.iter().map(|(robot, _)| robot.as_str())).join(", "));
+    let seats = job.seats.len();
+    match &named[..] {
+        [(robot, _)] if job.bids.contains_key(robot) => return Ok(named),
+        [(robot, _)] if job.seats.is_empty() => {
+            return Err(Nonsense::NoBid { job: described(job), robot: robot.clone() });
+        }
+        _ if named.len() != seats => {
+            return Err(Nonsense::CrewSize { job: described(job), robots: robots(), seats });
+        }
+        _ => {}
+    }
+    let mut options = Vec::new();
+    for able in &job.seats {
+        options.push(Vec::from_iter((0..seats).filter(|&member| able.contains(&named[member].0))));
+    }
+    let mut matching = Matching::default();
+    matching.reset(seats, seats);
+    for (seat, able) in job.seats.iter().enumerate() {
+        if !matching.fill(seat, &|seat| options[seat].iter().copied()) {
+            let seat = excerpt(&able.join(" or "));
+            return Err(Nonsense::EmptySeat { job: described(job), robots: robots(), seat });
+        }
+    }
+    let member = |seat: usize| Some(named[options[seat][matching.option(seat)?]].clone());
+    Ok((0..seats).filter_map(member).collect())
 }
 
 fn described(job: &OpenJob) -> String {
@@ -189,6 +238,44 @@ mod tests {
         read(&line, &AllocatorRequest { time: 0.0, robots, jobs, may_withhold: true })
             .map(|assignment| assignment.jobs.into_iter().map(shown).collect())
             .map_err(|nonsense| nonsense.to_string())
+    }
+
+    /// The decision on the only job, for which r1 and r2 bid.
+    fn decision(job: &OpenJob, lists: &str, may_withhold: bool) -> String {
+        let bids = ["r1", "r2"].map(|robot| (robot.into(), 1.0)).into();
+        let jobs = vec![OpenJob { id: "j".into(), bids, ..job.clone() }];
+        let robots =
+            ["r1", "r2", "r3"].map(|name| OfferedRobot { name: name.into(), at: None, free_at: 0.0 }).into();
+        let line = format!(r#"{{"type": "assignment", "robots": {lists}}}"#);
+        match read(&line, &AllocatorRequest { time: 0.0, robots, jobs, may_withhold }) {
+            Ok(assignment) => format!("{:?}", assignment.jobs[0]),
+            Err(nonsense) => nonsense.to_string(),
+        }
+    }
+
+    #[test]
+    fn a_crew_is_named_whole_or_by_one_bidder() {
+        let seats = vec![vec!["r1".into(), "r2".into()], vec!["r1".into()]];
+        let job = OpenJob { seats, ..OpenJob::default() };
+        for (lists, expected) in [
+            (r#"{"r1": ["j"], "r2": ["j"]}"#, r#"Ok([("r2", 0), ("r1", 0)])"#),
+            (r#"{"r2": ["j"]}"#, r#"Ok([("r2", 0)])"#),
+            (r#"{"r3": ["j"]}"#, "to r3, but it takes a crew of 2"),
+            (r#"{"r1": ["j"], "r2": ["j"], "r3": ["j"]}"#, "to r1, r2, r3, but it takes a crew of 2"),
+            (r#"{"r2": ["j"], "r3": ["j"]}"#, "the seat for r1 stays empty"),
+            (r#"{"r1": ["j", "j"]}"#, "twice"),
+        ] {
+            let found = decision(&job, lists, true);
+            assert!(found.contains(expected), "{found:?} lacks {expected:?}");
+        }
+    }
+
+    #[test]
+    fn an_optional_job_in_no_list_is_declined_where_that_is_allowed() {
+        let job = OpenJob { reward: Some(3.0), ..OpenJob::default() };
+        assert_eq!(decision(&job, "{}", true), "Err(Declined)");
+        assert!(decision(&job, "{}", false).contains("to any robot"));
+        assert!(decision(&OpenJob { carried: true, ..job }, "{}", true).contains("already carrying"));
     }
 
     #[test]
