@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Domain, Init, TypedName};
+use lamma_pddl::ast::{Domain, Init, TypedName};
 use lamma_pddl::multi_agent::own_name;
 use lamma_pddl::suggest::did_you_mean;
+use lamma_pddl::{Formula, Name};
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::user_world::vocabulary;
 use lamma_team::run::world::World;
@@ -125,9 +125,17 @@ pub fn describe(subject: &Subject, _: &Call<'_>) -> Result<Value, Refusal> {
             Init::Value(..) => None,
         });
         answer["example_instructions"] = json!(vocabulary(&world)?.examples(&facts.collect()));
-        answer["constraints"] = json!(first(texts(&world.constraints.formulas), NAMED));
-        let goals = world.task.goal.conjuncts().into_iter().filter(|goal| **goal != Condition::TRUE);
-        answer["problem_goal"] = json!(first(texts(goals), NAMED));
+        let (mut constraints, mut goals) =
+            (world.constraints.formulas.clone(), texts(world.task.goal.conjuncts()));
+        // Optional jobs belong to the problem's goal, and constrain no other.
+        if world.constraints.has_only_rewards() {
+            for (_, name, formula) in constraints.iter().flat_map(Formula::preferences) {
+                goals.extend(formula.as_goal().map(|fact| json!(format!("(preference {name} {fact})"))));
+            }
+            constraints = constraints.iter().flat_map(Formula::hard).collect();
+        }
+        answer["constraints"] = json!(first(texts(constraints), NAMED));
+        answer["problem_goal"] = json!(first(goals, NAMED));
     }
     Ok(answer)
 }

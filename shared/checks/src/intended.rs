@@ -174,7 +174,7 @@ impl<'w> Positions<'w> {
 fn has_single_loads(site: &Site<'_>, atom: &Atom) -> bool {
     let facts = site.facts_of(&atom.predicate);
     let mut wanted: BTreeMap<&Name, Vec<&Name>> = BTreeMap::new();
-    for goal in site.world.task.goal.conjuncts().into_iter().take_while(|_| atom.args.len() == 2) {
+    for goal in site.goal.conjuncts().into_iter().take_while(|_| atom.args.len() == 2) {
         if let Condition::Atom(goal) = goal
             && let [Term::Constant(load), Term::Constant(place)] = &goal.args[..]
         {

@@ -28,6 +28,7 @@ mod witness;
 
 use lamma_world::World;
 
+pub use site::optional_goals;
 pub use warning::Warning;
 
 /// The warnings that the world's settings do not silence, in the order of its files and lines.

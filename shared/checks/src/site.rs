@@ -4,8 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::ast::{Atom, Effect, GroundAtom, Init, NumericExpr};
-use lamma_pddl::{Name, reads};
+use lamma_pddl::ast::{Atom, Condition, Effect, GroundAtom, Init, NumericExpr};
+use lamma_pddl::{Formula, Name, all, reads};
 use lamma_structure::actions::fluents;
 use lamma_world::{World, idle, repairs};
 
@@ -15,6 +15,8 @@ use crate::schema::Schema;
 
 pub(crate) struct Site<'w> {
     pub world: &'w World,
+    /// The problem's goal together with its optional jobs.
+    pub goal: Condition,
     /// The actions that plans may use. The action for a lost robot is not among them.
     pub schemas: Vec<Schema<'w>>,
     pub kinds: Kinds<'w>,
@@ -50,7 +52,8 @@ impl<'w> Site<'w> {
         let planned =
             task.domain.actions.iter().filter(|action| Some(&action.name) != world.on_lost.as_ref());
         let schemas = planned.filter_map(|action| Schema::new(world, action, &kinds, &changing)).collect();
-        Site { world, schemas, kinds, changing, facts, numbers, wanted: wanted(world) }
+        let goal = all([task.goal.clone()].into_iter().chain(optional_goals(world)));
+        Site { world, goal, schemas, kinds, changing, facts, numbers, wanted: wanted(world) }
     }
 
     pub(crate) fn facts_of(&self, predicate: &Name) -> &[&'w GroundAtom] {
@@ -102,6 +105,22 @@ impl<'w> Site<'w> {
         let declared = self.world.task.objects.iter().find(|declared| declared.name == *object)?;
         Some(self.at(&declared.name))
     }
+}
+
+/// The facts for which the problem offers a reward, and which its goal does not require.
+pub fn optional_goals(world: &World) -> Vec<Condition> {
+    let mut optional = Vec::new();
+    if world.constraints.has_only_rewards() {
+        let mut known = BTreeSet::from_iter(world.task.goal.conjuncts().into_iter().map(ToString::to_string));
+        for (variables, _, formula) in world.constraints.formulas.iter().flat_map(Formula::preferences) {
+            let fact = formula.as_goal().map(|goal| match variables.is_empty() {
+                true => goal,
+                false => Condition::Forall(variables, Box::new(goal)),
+            });
+            optional.extend(fact.filter(|fact| known.insert(fact.to_string())));
+        }
+    }
+    optional
 }
 
 fn wanted(world: &World) -> BTreeSet<Name> {

@@ -62,10 +62,16 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     let state = team.interpreter().and_then(|i| i.initial(&task.init)).map_err(Failure::bad_input)?;
     let examples = vocabulary(world)?.examples(&state.facts);
     let all = Vec::from_iter(0..team.members.len());
-    let inspection = inspect(team.clone(), &world.timing, state.clone(), &task.goal);
+    // `--goal` replaces the optional jobs too.
+    let optional = if args.goal.is_none() { lamma_checks::optional_goals(world) } else { Vec::new() };
+    let mut wanted = task.goal.clone();
+    if !optional.is_empty() {
+        wanted = lamma_pddl::all([wanted].into_iter().chain(optional.iter().cloned()));
+    }
+    let inspection = inspect(team.clone(), &world.timing, state.clone(), &wanted);
     let reach =
         Reachability::new(team.clone(), &world.timing, state, &all, &[]).map_err(Failure::bad_input)?;
-    let goals = conjuncts(&task.goal);
+    let goals = conjuncts(&wanted);
     let (nobody, open): (Vec<&Condition>, Vec<_>) =
         goals.iter().partition(|goal| reach.is_unreachable(goal, &all));
     let classes = reach.classes();
@@ -96,6 +102,7 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
         let warnings = found.iter().map(|it| json!({ "code": it.check.code(), "text": it.to_string() }));
         say(json!({
             "world": name, "agent_types": types, "robots": groups, "goals": texts(goals), "unreachable": nobody,
+            "optional": texts(&optional),
             "examples": examples, "domain": domain, "structure": inspection.structure,
             "unrecognised": inspection.unrecognised, "unscheduled": inspection.unscheduled, "hidden": hidden,
             "warnings": Vec::from_iter(warnings), "roles": known_roles, "unknown_roles": texts(roles.unknown()),
@@ -104,8 +111,10 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     }
     let robots = counted(all.len(), "robot");
     let objects = counted(task.objects.len() + task.domain.constants.len(), "object");
+    let optional =
+        if optional.is_empty() { String::new() } else { format!(" ({} optional)", optional.len()) };
     say(format_args!(
-        "{name}: {robots} (type {}), {objects}, {}",
+        "{name}: {robots} (type {}), {objects}, {}{optional}",
         types.join(", "),
         counted(goals.len(), "goal")
     ));

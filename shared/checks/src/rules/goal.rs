@@ -14,9 +14,7 @@ use crate::warning::Warnings;
 pub(super) fn check(site: &Site<'_>, found: &mut Warnings<'_>) {
     // Each predicate of which some step must change a fact, with the truth value that it must get.
     let mut needed = Vec::new();
-    for (atom, holds) in
-        site.world.task.goal.conjuncts().into_iter().rev().filter_map(|goal| literal(goal, true))
-    {
+    for (atom, holds) in site.goal.conjuncts().into_iter().rev().filter_map(|goal| literal(goal, true)) {
         // One unmet fact of a predicate is enough, which spares a large goal a search of the facts for each.
         if !needed.contains(&(&atom.predicate, holds)) && is_stated(site, atom) != holds {
             needed.insert(0, (&atom.predicate, holds));

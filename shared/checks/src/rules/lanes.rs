@@ -37,7 +37,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, most_lanes: usiz
         let all = BTreeSet::from_iter(lanes.iter().map(Lane::ends));
         let origins = BTreeSet::from_iter(all.iter().map(|(from, _)| *from));
         // A robot need not leave the place where the goal wants it.
-        let goals = site.world.task.goal.conjuncts();
+        let goals = site.goal.conjuncts();
         let is_destination = |place: &Name| {
             let is_robot = |term: &Term| matches!(term, Term::Constant(name) if site.kinds.contains(&position.objects, name));
             goals.iter().any(|goal| match goal {

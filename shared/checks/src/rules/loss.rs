@@ -86,7 +86,7 @@ fn is_disposed_of(
         };
         !matches!(goal, Condition::Not(_)) && terms(goal).any(is_load)
     };
-    let goals = site.world.task.goal.conjuncts();
+    let goals = site.goal.conjuncts();
     schema.required(true).any(is_special)
         || schema.written(true).any(is_gain)
         || schema.updates.iter().any(|update| is_about_others(&update.target.args))

@@ -111,7 +111,7 @@ fn check_at_least_one(
         placed.extend(changing.flat_map(|(_, facts)| facts).flat_map(|fact| &fact.args));
     }
     // A load that no goal names may be meant to arrive later.
-    let in_goal = BTreeSet::from_iter(terms(&site.world.task.goal));
+    let in_goal = BTreeSet::from_iter(terms(&site.goal));
     let matters =
         |object: &Name| position.role == Role::Robot || in_goal.contains(&Term::Constant(object.clone()));
     let may_appear = invariants.is_empty() && (position.role != Role::Robot || is_deployed(site, position));

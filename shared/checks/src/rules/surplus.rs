@@ -247,7 +247,7 @@ impl<'a> Step<'a> {
         };
         let is_origin = |predicate: &Name| schema.required(true).any(|atom| atom.predicate == *predicate);
         let mut wanted = BTreeSet::new();
-        for goal in site.world.task.goal.conjuncts() {
+        for goal in site.goal.conjuncts() {
             let Condition::Atom(goal) = goal else { continue };
             for (index, arg) in goal.args.iter().enumerate() {
                 if matches!(arg, Term::Constant(name) if site.kinds.contains(schema.kinds(load), name))

@@ -34,7 +34,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
     check_shortcuts(site, positions, found);
     check_numbers(site, positions, &read, found);
     // A problem without a goal is for instructions, which may ask for any effect.
-    if site.world.task.goal != Condition::TRUE {
+    if site.goal != Condition::TRUE {
         check_doors(site, positions, found);
         check_fetched(site, positions, &read, found);
     }
