@@ -7,7 +7,7 @@
 
 from ._allocator import Assignment, Job, Situation, serve_allocator
 from ._executor import Executor, Failed, Step, Unknown
-from ._run import Deviation, PlanStep, Result, run, solve
+from ._run import Deviation, JobResult, PlanStep, Result, run, solve
 from ._site import write_world
 from ._socket import LammaError
 from ._study import Study, study
@@ -38,6 +38,7 @@ __all__ = [
     "Executor",
     "Failed",
     "Job",
+    "JobResult",
     "LammaError",
     "LeftFact",
     "Metrics",

@@ -7,7 +7,7 @@ import secrets
 import time
 import warnings
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from pathlib import Path
 from typing import Any
 
@@ -31,6 +31,23 @@ class PlanStep:
 
 
 @dataclass(frozen=True)
+class JobResult:
+    """What has become of a job. `start` and `end` are `None` unless steps have done it, and exclude the way there."""
+
+    name: str
+    state: str
+    """done, missed (required, but not done) or skipped (optional)."""
+    robots: tuple[str, ...]
+    start: float | None
+    end: float | None
+    arrived: float
+    deadline: float | None
+    reward: float | None
+    reason: str | None
+    """Why it was not done."""
+
+
+@dataclass(frozen=True)
 class Deviation:
     """Something in which a run did not go as requested."""
 
@@ -48,6 +65,7 @@ class Result:
     makespan: float | None
     """`None` unless the run succeeded."""
     steps: list[PlanStep] = field(hash=False)
+    jobs: list[JobResult] = field(hash=False)
     measures: Mapping[str, Any] = field(hash=False)
     deviations: list[Deviation] = field(hash=False)
     read_back: str | None
@@ -69,7 +87,9 @@ class Result:
 
     def __repr__(self) -> str:
         details = f"{len(self.steps)} steps, makespan {self.makespan:g}" if self.ok else self.reason
-        return f"<Result {self.outcome}: {details}>"
+        done = sum(job.state == "done" for job in self.jobs)
+        jobs = f"{done} of {len(self.jobs)} jobs, " if self.ok and done < len(self.jobs) else ""
+        return f"<Result {self.outcome}: {jobs}{details}>"
 
     def _repr_html_(self) -> str:
         report = self.run_dir / "report.html"
@@ -186,12 +206,18 @@ def _result(printed: Mapping[str, Any], folder: Path, callbacks: Callbacks) -> R
         reason=callbacks.readable(printed.get("reason") or "") or None,
         makespan=printed["plan"]["makespan"] if printed["outcome"] == "success" else None,
         steps=steps,
+        jobs=[_job_result(job, callbacks) for job in printed.get("jobs", ())],
         measures=printed.get("measures") or {},
         deviations=[Deviation(it["code"], callbacks.readable(it["text"])) for it in printed["deviations"]],
         read_back=printed["understood"].get("read_back"),
         run_dir=folder,
         raw=printed,
     )
+
+
+def _job_result(job: Mapping[str, Any], callbacks: Callbacks) -> JobResult:
+    known = {it.name: job[it.name] for it in fields(JobResult)}
+    return JobResult(**known | {"robots": tuple(job["robots"]), "reason": job["reason"] and callbacks.readable(job["reason"])})
 
 
 class _StepCounter:

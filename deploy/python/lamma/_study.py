@@ -23,6 +23,8 @@ from ._fingerprint import Versions
 from ._progress import Event, Follower, Progress
 from ._run import new_folder
 from ._site import PathLike, World, is_scene, is_site, write_world
+from ._socket import LammaError
+from ._world_copies import copy_world, is_same_world, stored_copies
 
 Method = Mapping[str, Any] | Sequence[str]
 # These columns hold text even where it looks like a number.
@@ -55,30 +57,34 @@ def study(
     methods: Mapping[str, Method] | None = None,
     factors: Mapping[str, Any] | None = None,
     seeds: int | Iterable[int] = 10,
+    measures: str | Sequence[str] = (),
     out: PathLike | None = None,
     progress: Progress = True,
     options: Sequence[str] = (),
 ) -> Study:
     """Run every method on every combination of the factors' levels and the seeds, as `lamma study` does.
 
-    `world` is as for `run`, or a function that returns a site. The function receives the seed, and by name the factors
-    that are among its parameters. Each method maps options of `lamma run` to their values, such as
-    `{"allocator": function}` or `{"recovery": "replan"}`. The first method is the baseline. `options` are further
-    arguments of `lamma study`, such as `--pass-env=NAME`.
+    `world` is as for `run`, or a function that returns a site or a world's folder. The function receives the seed, and
+    by name the factors that are among its parameters. Each method maps options of `lamma run` to their values, such as
+    `{"allocator": function}` or `{"recovery": "replan"}`. The first method is the baseline. `measures` are the columns
+    to compare, of which the first gives the answer. `options` are further arguments of `lamma study`, such as
+    `--pass-env=NAME`.
 
     A study that was interrupted is resumed by the same call with the same `out`. That is refused if one of the
-    functions has changed, or a variable or function that it uses.
+    functions has changed, or a variable or function that it uses, or a folder that it has returned.
     """
     folder = Path(new_folder("studies") if out is None else out).absolute()
     levels = {name: _levels(value) for name, value in (factors or {}).items()}
     callbacks = Callbacks()
     with tempfile.TemporaryDirectory(prefix="lamma-") as scratch, contextlib.closing(Versions(folder)) as versions:
         tables: dict[str, Mapping[str, Any]] = {
-            "task": _task(world, levels, callbacks, versions, Path(scratch)),
+            "task": _task(world, levels, callbacks, versions, Path(scratch), folder),
             "factors": levels,
             "methods": {name: _options(name, method, callbacks, versions) for name, method in (methods or {"lamma": {}}).items()},
         }
         lines = ["version = 1", f"seeds = {_toml(seeds if isinstance(seeds, numbers.Integral) else _levels(seeds))}"]
+        if named := _levels(measures):
+            lines.append(f"measures = {_toml(named)}")
         for title, table in tables.items():
             lines += [f"[{title}]", *(f"{_toml(key)} = {_toml(value)}" for key, value in table.items())]
         file = Path(scratch, "study.toml")
@@ -106,10 +112,15 @@ def _levels(value: Any) -> list[Any]:
 
 
 def _task(
-    world: World | Callable[..., World], levels: Mapping[str, list[Any]], callbacks: Callbacks, versions: Versions, scratch: Path
+    world: World | Callable[..., World],
+    levels: Mapping[str, list[Any]],
+    callbacks: Callbacks,
+    versions: Versions,
+    scratch: Path,
+    out: Path,
 ) -> dict[str, str]:
     if callable(world):
-        return {"generator": _generator(world, levels, callbacks, versions.of(world))}
+        return {"generator": _generator(world, levels, callbacks, versions, out)}
     if isinstance(world, Mapping):
         return {"world": str(write_world(world, scratch / "site"))}
     if is_scene(world):
@@ -117,16 +128,34 @@ def _task(
     return {"site" if is_site(world) else "world": os.path.abspath(world)}
 
 
-def _generator(make_site: Callable[..., World], levels: Mapping[str, list[Any]], callbacks: Callbacks, version: str) -> str:
-    names = [name for name in list(inspect.signature(make_site).parameters)[1:] if name in levels]
+def _generator(
+    make_world: Callable[..., World], levels: Mapping[str, list[Any]], callbacks: Callbacks, versions: Versions, out: Path
+) -> str:
+    version = versions.of(make_world)
+    names = [name for name in list(inspect.signature(make_world).parameters)[1:] if name in levels]
+
+    def arguments(call: list[str]) -> dict[str, Any]:
+        return {name: _level(levels[name], label) for name, label in zip(names, call[1:], strict=True)}
 
     def write(words: list[str]) -> None:
-        folder, seed, *labels = words
-        chosen = {name: _level(levels[name], label) for name, label in zip(names, labels, strict=True)}
-        site = make_site(int(seed), **chosen)
-        if not isinstance(site, Mapping | str | os.PathLike):
-            raise TypeError(f"the function must return a site, as a dict or a file's path, not {site!r}")
-        write_world(site, folder)
+        folder, *call = words
+        world = make_world(int(call[0]), **arguments(call))
+        if not isinstance(world, Mapping | str | os.PathLike):
+            raise TypeError(f"the function must return a site, as a dict or a file's path, or a world's folder, not {world!r}")
+        if not isinstance(world, Mapping) and Path(world).is_dir():
+            copy_world(Path(world), Path(folder), call, out)
+        else:
+            write_world(world, folder)
+
+    # lamma itself refuses a study with another function, or without one of its levels.
+    for copy, call in () if versions.unknown else stored_copies(out):
+        try:
+            chosen = arguments(call)
+        except ValueError:
+            break
+        world = make_world(int(call[0]), **chosen)
+        if isinstance(world, Mapping) or not is_same_world(Path(world), copy):
+            raise LammaError("bad_input", f"the world {world} differs from {copy}, on which the stored runs were made: choose a new `out`")
 
     # The command runs in the study's folder, so its path is made absolute there.
     return " ".join([callbacks.generator(write, version), '"$PWD"/{folder}', "{seed}", *(f"{{{name}}}" for name in names)])

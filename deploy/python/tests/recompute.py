@@ -35,9 +35,10 @@ def measures(folder: Path) -> dict[str, float | None]:
     return {
         "cost": cost,
         "goal_share": len(waits) / max(len(arrivals), 1),
+        "jobs_done": len(waits),
         "travel": sum(travel.values()),
         "travel_max": max(travel.values(), default=0),
-        "service_time": sum(waits) / len(waits) if waits and len(waits) == len(arrivals) else None,
+        "service_time": sum(waits) / len(waits) if waits else None,
         "replans": sum(line["kind"] == "plan" for line in log) - 1,
         "robots_lost": len({line["robot"] for line in log if line["kind"] == "lost"}),
         "tokens": sum(line["prompt_tokens"] + line["completion_tokens"] for line in log if line["kind"] == "model"),

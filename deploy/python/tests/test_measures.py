@@ -9,7 +9,7 @@ from studies import LAZY, LAZY_OPTIONS, Experimenting, rows, write
 from support import lamma
 from visits import SEEDS, STUDIES, write_visits
 
-COLUMNS = ["cost", "goal_share", "travel", "travel_max", "service_time", "replans", "robots_lost", "tokens"]
+COLUMNS = ["cost", "goal_share", "jobs_done", "travel", "travel_max", "service_time", "replans", "robots_lost", "tokens"]
 RECOMPUTE = Path(__file__).with_name("recompute.py")
 RECOMPUTED = "measure_with = 'python3 -S recompute.py {run}'\n"
 TINY = f"task = {{ example = 'warehouse', robots = 2, goals = 3 }}\n[factors]\nbus = 'inproc'\n{PATIENT}\n"

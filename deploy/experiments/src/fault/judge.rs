@@ -13,10 +13,12 @@ use lamma_team::fault::grammar::Fault;
 
 use lamma_team::inject::Times;
 use lamma_team::inject::evidence::Evidence;
+use lamma_team::job_totals::JobTotals;
 use lamma_team::run::world::World;
 use serde::{Deserialize, Serialize};
 
 use super::measures::absent_at_end;
+use super::monitor::scored;
 use super::proof::{Answer, Remaining, with_on_request};
 use super::response::Response;
 use super::trial::{Trial, Twin};
@@ -74,7 +76,7 @@ impl Score {
 pub struct Tried {
     /// Its figures.
     pub score: Score,
-    /// The reason for the verdict, unless the mission was completed.
+    /// The reason for the verdict, unless the mission was completed with the reward of the clean run.
     pub why: String,
     /// What is known of each fault.
     pub evidence: Vec<Evidence>,
@@ -225,9 +227,16 @@ impl Outlook {
     pub(crate) fn judge(&self, trial: &Trial, twin: &Twin, clairvoyant_makespan: Option<f64>) -> Judged {
         let Trial { result, story, audit, evidence, .. } = trial;
         let makespan = result.plan.makespan;
+        let rewards = twin.reward.zip(JobTotals::of(&result.jobs).collected());
         let (verdict, why) = match (trial.failure(&twin.early), &self.missed, &self.answer) {
             (Some(why), ..) if audit.violation.is_some() => (Verdict::Unsafe, why),
             (_, Some(missed), _) => (Verdict::NotLanded, missed.clone()),
+            (None, ..)
+                if let Some((clean, own)) = rewards
+                    && own < clean =>
+            {
+                (Verdict::Recovered, format!("the reward is {own} instead of {clean}"))
+            }
             (None, ..) if makespan > twin.makespan => (Verdict::Recovered, String::new()),
             (None, ..) => (Verdict::Unharmed, String::new()),
             (_, _, Answer::Impossible(proof)) => (Verdict::Impossible, proof.clone()),
@@ -243,7 +252,8 @@ impl Outlook {
         } else {
             why
         };
-        let (total, reached) = (audit.parts.len(), audit.parts.iter().filter(|part| part.reached).count());
+        let parts = scored(&audit.parts, &audit.optional);
+        let (total, reached) = (parts.len(), parts.iter().filter(|part| part.reached).count());
         let steps = story.course(trial.spec.source.robot_names()).of("the team");
         let first = evidence.iter().filter_map(|one| one.at_ms).min_by(f64::total_cmp);
         let tried = Tried {

@@ -7,10 +7,12 @@ use lamma_pddl::{Name, parse_ground_atom};
 use lamma_protocol::record::{Applied, Entry, Line};
 use lamma_protocol::timing::Time;
 use lamma_team::error::Failure;
+use lamma_team::job_totals::JobTotals;
 use lamma_team::run::account::Account;
 use lamma_team::run::world::World;
 use serde::{Deserialize, Serialize};
 
+use super::monitor::scored;
 use super::service::{EndedRun, ServiceTimes};
 
 /// The only move of the household, which has no map.
@@ -31,11 +33,16 @@ pub struct RunMeasures {
     robots_lost: usize,
     tokens: u64,
     unrequested: Option<usize>,
+    /// Stored runs may lack these.
+    jobs_done: Option<usize>,
+    job_share: Option<f64>,
+    reward: Option<f64>,
+    reward_share: Option<f64>,
 }
 
 impl RunMeasures {
     pub(super) fn of(run: &EndedRun<'_>, is_completed: bool, folder: &Path) -> Result<Self, Failure> {
-        let (lines, parts) = (run.lines, run.parts);
+        let (lines, parts) = (run.lines, scored(run.parts, run.optional));
         let robots = BTreeSet::from_iter(run.spec.source.robot_names());
         let lost = BTreeSet::from_iter(lines.iter().filter_map(|line| match &line.entry {
             Entry::Lost { robot, .. } => robots.get(robot.as_str()),
@@ -59,10 +66,13 @@ impl RunMeasures {
         };
         let travel = travel.map(of_robots).unwrap_or_default();
         let reached = parts.iter().filter(|part| part.reached).count();
-        let service = if is_completed { ServiceTimes::of(run)? } else { None };
+        let share =
+            |some: usize, all: usize| if all == 0 { is_completed.into() } else { some as f64 / all as f64 };
+        let (service, jobs) = (ServiceTimes::of(run)?, job_totals(run));
+        let reward = jobs.reward.filter(|reward| reward.offered > 0.0);
         Ok(RunMeasures {
             cost: run.result.plan.details.cost,
-            goal_share: if is_completed { 1.0 } else { reached as f64 / parts.len().max(1) as f64 },
+            goal_share: if is_completed && !run.parts.is_empty() { 1.0 } else { share(reached, parts.len()) },
             travel: travel.iter().copied().reduce(|sum, time| sum + time).map(Time::units),
             travel_max: travel.iter().copied().max().map(Time::units),
             service_time: service.map(|times| times.mean),
@@ -71,8 +81,21 @@ impl RunMeasures {
             robots_lost: lost.count(),
             tokens: Account::read(folder).map_or(0, |account| account.tokens()),
             unrequested: run.result.understood.details.unrequested.as_ref().map(Vec::len),
+            jobs_done: Some(jobs.done),
+            job_share: Some(share(jobs.done, jobs.total)),
+            reward: jobs.collected(),
+            reward_share: reward.map(|reward| reward.collected / reward.offered),
         })
     }
+}
+
+/// A run that its coordinator has not ended lists no jobs, and must not drop out of a study's means for that.
+fn job_totals(run: &EndedRun<'_>) -> JobTotals {
+    if !run.result.jobs.is_empty() {
+        return JobTotals::of(&run.result.jobs);
+    }
+    let parts = || run.parts.iter().chain(run.optional);
+    JobTotals { done: parts().filter(|part| part.reached).count(), total: parts().count(), reward: None }
 }
 
 /// The robots that an outage has left lost at the end of the run.

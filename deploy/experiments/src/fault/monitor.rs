@@ -25,6 +25,11 @@ pub struct Part {
     pub atoms: BTreeSet<GroundAtom>,
 }
 
+/// The parts by which the goal share is counted: the optional jobs only where nothing is required.
+pub fn scored<'p>(required: &'p [Part], optional: &'p [Part]) -> &'p [Part] {
+    if required.is_empty() { optional } else { required }
+}
+
 /// The facts that a condition is about.
 pub fn atoms(condition: &GroundCondition) -> BTreeSet<GroundAtom> {
     condition.literals().iter().map(|literal| literal.atom.clone()).collect()
@@ -44,6 +49,8 @@ pub fn milestones(mission: &MissionSpec) -> impl Iterator<Item = (usize, &Subgoa
 /// See the module.
 pub struct Monitor<'a> {
     mission: &'a MissionSpec,
+    /// The facts of the optional jobs.
+    optional: &'a [&'a Condition],
     /// Milestones with their conditions, and whether these held in the previous state.
     watched: Vec<(usize, GroundCondition, bool)>,
     /// Milestones that held at some moment after all their predecessors.
@@ -54,7 +61,7 @@ pub struct Monitor<'a> {
     pub now: f64,
     /// When each milestone was reached.
     reached_at: BTreeMap<usize, f64>,
-    /// The facts of the final goal, each with the time since which it holds.
+    /// The facts of the final goal and then the optional ones, each with the time since which it holds.
     finals: Vec<(GroundCondition, Option<f64>)>,
     /// By fact: the positions in `finals` of those that read it.
     readers: BTreeMap<GroundAtom, Vec<usize>>,
@@ -62,11 +69,16 @@ pub struct Monitor<'a> {
 
 impl<'a> Monitor<'a> {
     /// Before the first state.
-    pub fn new(mission: &'a MissionSpec, interpreter: &Interpreter) -> Result<Self, InterpretError> {
+    pub fn new(
+        mission: &'a MissionSpec,
+        optional: &'a [&'a Condition],
+        interpreter: &Interpreter,
+    ) -> Result<Self, InterpretError> {
         let watched = milestones(mission)
             .map(|(s, subgoal)| Ok((s, interpreter.ground_condition(&subgoal.goal)?, false)));
         let items = mission.goal.groups.iter().flat_map(|group| &group.items);
-        let finals = items.map(|item| Ok((interpreter.ground_condition(&item.condition)?, None)));
+        let facts = items.map(|item| &item.condition).chain(optional.iter().copied());
+        let finals = facts.map(|fact| Ok((interpreter.ground_condition(fact)?, None)));
         let finals: Vec<(GroundCondition, Option<f64>)> = finals.collect::<Result<_, InterpretError>>()?;
         let mut readers: BTreeMap<GroundAtom, Vec<usize>> = BTreeMap::new();
         for (position, (condition, _)) in finals.iter().enumerate() {
@@ -76,6 +88,7 @@ impl<'a> Monitor<'a> {
         }
         Ok(Monitor {
             mission,
+            optional,
             watched: watched.collect::<Result<_, InterpretError>>()?,
             reached: BTreeSet::new(),
             early: BTreeSet::new(),
@@ -131,19 +144,15 @@ impl<'a> Monitor<'a> {
         for group in &self.mission.goal.groups {
             let first = parts.len();
             for item in &group.items {
-                let (ground, since) = &self.finals[parts.len()];
+                let (ground, _) = &self.finals[parts.len()];
                 let owner = self
                     .watched
                     .iter()
                     .find(|(s, goal, _)| subgoals[*s].lasting && atoms(ground).is_subset(&atoms(goal)));
                 parts.push(Part {
                     text: item.text.clone(),
-                    condition: item.condition.clone(),
                     milestones: owner.map(|(s, ..)| subgoals[*s].after.clone()).unwrap_or_default(),
-                    reached: interpreter.holds(state, ground),
-                    unmet: interpreter.missing(state, ground).iter().map(ToString::to_string).collect(),
-                    since: since.unwrap_or(self.now),
-                    atoms: atoms(ground),
+                    ..self.final_part(parts.len(), &item.condition, interpreter, state)
                 });
             }
             // Facts that hold, but not of the same objects, count one less.
@@ -166,6 +175,32 @@ impl<'a> Monitor<'a> {
         }));
         Ok(parts)
     }
+
+    /// The optional jobs, judged in the final state.
+    pub fn optional_parts(&self, interpreter: &Interpreter, state: &WorldState) -> Vec<Part> {
+        let first = self.finals.len() - self.optional.len();
+        let facts = (first..).zip(self.optional);
+        facts.map(|(position, fact)| self.final_part(position, fact, interpreter, state)).collect()
+    }
+
+    fn final_part(
+        &self,
+        position: usize,
+        fact: &Condition,
+        interpreter: &Interpreter,
+        state: &WorldState,
+    ) -> Part {
+        let (ground, since) = &self.finals[position];
+        Part {
+            text: fact.to_string(),
+            condition: fact.clone(),
+            milestones: Vec::new(),
+            reached: interpreter.holds(state, ground),
+            unmet: interpreter.missing(state, ground).iter().map(ToString::to_string).collect(),
+            since: since.unwrap_or(self.now),
+            atoms: atoms(ground),
+        }
+    }
 }
 
 #[cfg(test)]
@@ -184,7 +219,7 @@ mod tests {
             Subgoal { goal: parse_condition("(a)").unwrap(), lasting: false, ..mission.subgoals[0].clone() };
         mission.subgoals[0].after = vec![0];
         mission.subgoals.insert(0, first);
-        let mut monitor = Monitor::new(&mission, &interpreter).unwrap();
+        let mut monitor = Monitor::new(&mission, &[], &interpreter).unwrap();
         let mut state = interpreter.initial(&[]).unwrap();
         for facts in states {
             state.facts = facts.iter().map(|fact| parse_ground_atom(fact).unwrap()).collect();

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_planning::mission::result::{Deviation, DeviationCode, OutcomeKind};
+use lamma_planning::mission::result::{Deviation, DeviationCode, JobState, OutcomeKind};
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -171,7 +171,9 @@ fn reference(
     // Only a clean run shows which sub-goals come early by themselves, and what discoveries, events or arrivals cost.
     let has_surprises =
         !trial.spec.hidden()?.is_empty() || trial.spec.has_events() || trial.spec.options.arrivals.is_some();
-    match first_plan.filter(|_| own.early.is_empty() && !has_surprises) {
+    // Nor does the first plan show whether a job was skipped because of the faults.
+    let has_skipped = trial.result.jobs.iter().any(|job| job.state == JobState::Skipped);
+    match first_plan.filter(|_| own.early.is_empty() && !has_surprises && !has_skipped) {
         Some(makespan) => Ok(Twin { makespan: makespan + TOLERANCE, ..own }),
         None => {
             let scratch = folder.join("clean");

@@ -1,4 +1,4 @@
-//! The service times of a run: for each goal, the time from its arrival until all its facts hold for good.
+//! The service times of a run: for each goal, the time from its arrival until all its jobs that were done hold for good.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +13,7 @@ use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
 use super::monitor::Part;
-use super::trial::Trial;
+use super::trial::{Trial, given_task};
 
 /// What the measures of a run are computed from.
 pub(super) struct EndedRun<'a> {
@@ -23,12 +23,21 @@ pub(super) struct EndedRun<'a> {
     pub lines: &'a [Line],
     pub mission: &'a MissionSpec,
     pub parts: &'a [Part],
+    pub optional: &'a [Part],
 }
 
 impl<'a> EndedRun<'a> {
     pub fn of(trial: &'a Trial) -> Self {
         let Trial { spec, world, result, story, mission, audit, .. } = trial;
-        EndedRun { spec, world, result, lines: &story.lines, mission, parts: &audit.parts }
+        EndedRun {
+            spec,
+            world,
+            result,
+            lines: &story.lines,
+            mission,
+            parts: &audit.parts,
+            optional: &audit.optional,
+        }
     }
 }
 
@@ -39,18 +48,19 @@ pub(super) struct ServiceTimes {
 }
 
 impl ServiceTimes {
-    /// Those of a run that has reached its goals. One that holds when it arrives takes no time. `None` without a goal.
+    /// A goal that holds when it arrives takes no time. `None` if nothing was reached.
     pub fn of(run: &EndedRun<'_>) -> Result<Option<ServiceTimes>, Failure> {
-        let parts = run.parts;
+        let done = || run.parts.iter().chain(run.optional).filter(|part| part.reached);
         // A method that does not divide the task is judged by the same goals as the others.
-        let goals = match (&run.mission.subgoals[..], run.world) {
-            ([whole], World::Team(task)) => {
+        let goals = match (given_task(run.spec, run.world), &run.mission.subgoals[..], run.world) {
+            (Some(task), ..) => MissionSpec::of_parts(&task.goal, &Subjects::of(&task.domain)).subgoals,
+            (None, [whole], World::Team(task)) => {
                 MissionSpec::of_parts(&whole.goal, &Subjects::of(&task.domain)).subgoals
             }
-            (subgoals, _) => subgoals.to_vec(),
+            (None, subgoals, _) => subgoals.to_vec(),
         };
         let arrivals = Arrivals::times(run.spec, goals.len())?;
-        let since = BTreeMap::from_iter(parts.iter().map(|part| (part.condition.to_string(), part.since)));
+        let since = BTreeMap::from_iter(done().map(|part| (part.condition.to_string(), part.since)));
         let (mut times, mut counted) = (Vec::new(), BTreeSet::new());
         for (index, goal) in goals.iter().enumerate().filter(|(_, goal)| goal.lasting) {
             let facts = Vec::from_iter(goal.goal.conjuncts().into_iter().map(ToString::to_string));
@@ -60,7 +70,7 @@ impl ServiceTimes {
             counted.extend(facts);
         }
         // These are the intermediate goals, and what a task file asks for beyond the instruction's reading.
-        let others = parts.iter().filter(|part| !counted.contains(&part.condition.to_string()));
+        let others = done().filter(|part| !counted.contains(&part.condition.to_string()));
         times.extend(others.map(|part| part.since));
 
         let longest = times.iter().copied().reduce(f64::max);

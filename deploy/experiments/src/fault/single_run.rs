@@ -24,7 +24,7 @@ use super::replay::Replay;
 use super::response::step_ends;
 use super::running::impose;
 use super::service::EndedRun;
-use super::trial::{mission, time_of};
+use super::trial::{mission, optional_facts, time_of};
 
 /// The key `measures` of a run's JSON, as `docs/results.md` describes it.
 #[derive(Clone, Copy, Debug, Serialize)]
@@ -43,9 +43,10 @@ impl SingleRunMeasures {
             .map_err(|e| Failure::io("read the record in", folder, &e))?;
         let mission = &mission(spec, world, artefacts::mission(folder))?;
         let replay = Replay::new(spec, world, &log.unrecorded).map_err(Failure::fault)?;
-        let parts = &parts(replay, mission, &log).map_err(Failure::fault)?;
+        let optional = optional_facts(spec, world, mission);
+        let (parts, optional) = &parts(replay, mission, &optional, &log).map_err(Failure::fault)?;
         let is_completed = result.outcome == OutcomeKind::Success;
-        let run = EndedRun { spec, world, result, lines: &log.lines, mission, parts };
+        let run = EndedRun { spec, world, result, lines: &log.lines, mission, parts, optional };
         Ok(SingleRunMeasures {
             makespan: is_completed.then_some(result.plan.makespan),
             steps: step_ends(&log.lines).len(),
@@ -53,16 +54,21 @@ impl SingleRunMeasures {
         })
     }
 
-    /// The mean and the longest service time, if all goals were reached.
+    /// The mean and the longest service time, if any goal was reached.
     pub fn service_times(&self) -> Option<(f64, f64)> {
         self.further.service_time.zip(self.further.service_time_max)
     }
 }
 
-/// Whether and when each part of the mission was achieved.
-fn parts(mut replay: Replay<'_>, mission: &MissionSpec, log: &RunLog) -> Result<Vec<Part>, String> {
-    let mut monitor = Monitor::new(mission, replay.interpreter()).map_err(|e| e.to_string())?;
-    let watched = watched_facts(mission, replay.interpreter());
+/// Whether and when each part of the mission was achieved, and each optional job.
+fn parts(
+    mut replay: Replay<'_>,
+    mission: &MissionSpec,
+    optional: &[&Condition],
+    log: &RunLog,
+) -> Result<(Vec<Part>, Vec<Part>), String> {
+    let mut monitor = Monitor::new(mission, optional, replay.interpreter()).map_err(|e| e.to_string())?;
+    let watched = watched_facts(mission, optional, replay.interpreter());
     let mut state = replay.state().clone();
     monitor.observe(replay.interpreter(), &state, false);
     let predicates = BTreeSet::from_iter(watched.iter().flatten().map(|fact| &fact.predicate));
@@ -84,14 +90,21 @@ fn parts(mut replay: Replay<'_>, mission: &MissionSpec, log: &RunLog) -> Result<
             monitor.observe(replay.interpreter(), &state, by_robot);
         }
     }
-    monitor.parts(replay.interpreter(), &state).map_err(|e| e.to_string())
+    let required = monitor.parts(replay.interpreter(), &state).map_err(|e| e.to_string())?;
+    Ok((required, monitor.optional_parts(replay.interpreter(), &state)))
 }
 
 /// The facts that the mission's goals read. `None` if any change may concern them, through a number or a derived fact.
-fn watched_facts(mission: &MissionSpec, interpreter: &Interpreter) -> Option<BTreeSet<GroundAtom>> {
+fn watched_facts(
+    mission: &MissionSpec,
+    optional: &[&Condition],
+    interpreter: &Interpreter,
+) -> Option<BTreeSet<GroundAtom>> {
     let finals = mission.goal.groups.iter().flat_map(|group| &group.items).map(|item| &item.condition);
     let mut facts = BTreeSet::new();
-    for goal in mission.subgoals.iter().map(|subgoal| &subgoal.goal).chain(finals) {
+    for goal in
+        mission.subgoals.iter().map(|subgoal| &subgoal.goal).chain(finals).chain(optional.iter().copied())
+    {
         if interpreter.has_axioms() || goal.leaves().iter().any(|it| matches!(it, Condition::Compare(..))) {
             return None;
         }

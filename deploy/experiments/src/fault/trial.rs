@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use lamma_machine::household::decompose::score_goal;
 use lamma_pddl::ast::{Condition, GroundAtom};
+use lamma_pddl::multi_agent::TeamTask;
 use lamma_planner::Snapshot;
 use lamma_planning::mission::result::{Deviation, DeviationCode, OutcomeKind, RunResult};
 use lamma_planning::mission::understand::MissionSpec;
@@ -17,6 +18,7 @@ use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::RunLog;
 use lamma_team::inject::evidence::{Evidence, gather};
+use lamma_team::job_totals::JobTotals;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{World, WorldSource};
@@ -55,6 +57,9 @@ pub struct Twin {
     pub took_ms: f64,
     /// The mission, for faulty runs that end before their coordinator has understood the instruction.
     pub mission: MissionSpec,
+    /// What it collected, in a world with rewards.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reward: Option<f64>,
 }
 
 /// Why no faults are tried on a task: nothing could be learned from them.
@@ -83,6 +88,8 @@ pub(super) struct Audit {
     /// The first invariant or prohibition that was broken.
     pub violation: Option<String>,
     pub parts: Vec<Part>,
+    /// The optional jobs, on which it does not depend whether the mission was completed.
+    pub optional: Vec<Part>,
     /// See [`Monitor::early`].
     pub early: BTreeSet<usize>,
     /// The deadlines that were not met.
@@ -156,6 +163,7 @@ impl Trial {
             early: self.audit.early.clone(),
             took_ms: self.cost.wall_ms,
             mission: self.mission.clone(),
+            reward: JobTotals::of(&self.result.jobs).collected(),
         }
     }
 
@@ -192,7 +200,7 @@ impl Trial {
         let understood = artefacts::mission(folder).or_else(|| twin.map(|twin| twin.mission.clone()));
         let mission = mission(&spec, &world, understood)?;
         let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
-        let audit = audit(&spec, replay, &story, &mission, faults, &evidence)?;
+        let audit = audit(&spec, &world, replay, &story, &mission, faults, &evidence)?;
         Ok(Trial { spec, world, result, story, cost, evidence, mission, audit })
     }
 
@@ -248,15 +256,38 @@ pub(super) fn mission(
     Ok(mission)
 }
 
+/// The task, if its goal is the run's: a fact for each job, required or not, and none for a final place.
+pub(super) fn given_task<'w>(spec: &RunSpec, world: &'w World) -> Option<&'w TeamTask> {
+    match (&spec.source, world) {
+        (WorldSource::Pddl(_), World::Team(task)) if task.goal != Condition::TRUE => Some(task),
+        _ => None,
+    }
+}
+
+/// The facts of the run's goal that its mission is not judged by.
+pub(super) fn optional_facts<'w>(
+    spec: &RunSpec,
+    world: &'w World,
+    mission: &MissionSpec,
+) -> Vec<&'w Condition> {
+    let mut facts = given_task(spec, world).map(|task| task.goal.conjuncts()).unwrap_or_default();
+    let items = mission.goal.groups.iter().flat_map(|group| &group.items);
+    let required = BTreeSet::from_iter(items.map(|item| item.condition.to_string()));
+    facts.retain(|fact| !required.contains(&fact.to_string()));
+    facts
+}
+
 fn audit(
     spec: &RunSpec,
+    world: &World,
     mut replay: Replay<'_>,
     story: &RunLog,
     mission: &MissionSpec,
     faults: &[Fault],
     evidence: &[Evidence],
 ) -> Result<Audit, Failure> {
-    let mut monitor = Monitor::new(mission, replay.interpreter()).map_err(Failure::fault)?;
+    let optional = optional_facts(spec, world, mission);
+    let mut monitor = Monitor::new(mission, &optional, replay.interpreter()).map_err(Failure::fault)?;
     monitor.observe(replay.interpreter(), replay.state(), false);
     let first = Snapshot { interpreter: replay.interpreter(), state: replay.state(), time: 0.0 };
     let (constraints, is_temporal) = (spec.source.task_constraints()?.formulas, !spec.timing()?.is_empty());
@@ -288,6 +319,7 @@ fn audit(
     Ok(Audit {
         violation,
         parts,
+        optional: monitor.optional_parts(replay.interpreter(), replay.state()),
         early: monitor.early,
         missed: watch.open(),
         overdue,

@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// The goal holds, and no later than without the fault.
+    /// The goal holds, no later and with no less reward than without the fault.
     Unharmed,
-    /// The goal holds, later.
+    /// The goal holds, later or with less reward.
     Recovered,
     /// Proved: from where the fault left the world, nobody who was left could have reached the goal.
     Impossible,

@@ -97,6 +97,10 @@ const fn amount(measure: Measure, name: &'static str, unit: &'static str, digits
     Quantity { measure, name, unit, digits, family: Family::Secondary, kind: Kind::Amount }
 }
 
+const fn share(key: &'static str, name: &'static str) -> Quantity {
+    Quantity { kind: Kind::Share, ..amount(Measure::of_all(key), name, "", 2) }
+}
+
 pub const COMPLETED: Quantity = Quantity {
     measure: Measure::COMPLETED,
     name: "completed runs",
@@ -122,6 +126,8 @@ pub const STEPS: Quantity = Quantity {
     kind: Kind::Magnitude,
 };
 pub const COST: Quantity = amount(Measure::of_completed("cost"), "problem's metric", "", 2);
+pub const JOB_SHARE: Quantity = share("job_share", "share of jobs done");
+pub const REWARD_SHARE: Quantity = share("reward_share", "share of the reward");
 pub const WALL: Quantity = timing("wall_ms", "wall time", "ms");
 pub const CPU: Quantity = timing("cpu_ms", "CPU time", "ms");
 pub const OUTAGE: Quantity = timing("outage_ms", "outage", "ms");
@@ -146,9 +152,9 @@ pub const USUAL: [Quantity; 10] = [
 ];
 
 /// The fields of [`RunMeasures`](crate::fault::measures::RunMeasures).
-pub const FURTHER: [Quantity; 9] = [
+pub const FURTHER: [Quantity; 13] = [
     COST,
-    Quantity { kind: Kind::Share, ..amount(Measure::of_all("goal_share"), "share of goals reached", "", 2) },
+    share("goal_share", "share of goals reached"),
     amount(Measure::of_completed("travel"), "total travel", TIME_UNITS, 1),
     amount(Measure::of_completed("travel_max"), "longest travel", TIME_UNITS, 1),
     amount(Measure::of_completed("service_time"), "service time", TIME_UNITS, 1),
@@ -156,6 +162,10 @@ pub const FURTHER: [Quantity; 9] = [
     amount(Measure::of_all("robots_lost"), "number of robots lost", "", 1),
     amount(Measure::of_all("tokens"), "number of tokens", "", 0),
     amount(Measure::of_all("unrequested"), "number of unrequested goals", "", 2),
+    amount(Measure::of_all("jobs_done"), "number of jobs done", "", 1),
+    JOB_SHARE,
+    amount(Measure::of_all("reward"), "collected reward", "", 1),
+    REWARD_SHARE,
 ];
 
 /// The columns of `runs.csv` that are no quantity.

@@ -11,6 +11,7 @@ use lamma_team::text::plain;
 
 use super::design::placeholders::filled;
 use super::design::{Design, RUN};
+use super::stored::FREE_FOR_SCRIPTS;
 use super::{quantities, shell};
 
 /// A script that takes longer for one run is taken to hang.
@@ -85,7 +86,8 @@ fn read(text: &str, is_taken: impl Fn(&str) -> bool) -> Scores {
                 "printed an invalid name `{}`: use up to {LONGEST_NAME} letters, digits and `_`",
                 shown(name)
             ));
-        } else if quantities::is_column(name) || is_taken(name) {
+        } else if quantities::is_column(name) && !FREE_FOR_SCRIPTS.contains(&name.as_str()) || is_taken(name)
+        {
             return Err(format!("printed `{name}`, which is already a column: choose another name"));
         } else if value.is_some_and(|value| value.abs() > LARGEST) {
             return Err(format!(

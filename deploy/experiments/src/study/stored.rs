@@ -5,6 +5,10 @@
 //! | 0.1.6 | the provenance, deviations and further measures of a run; the lock file; the hash of the inputs | [`FIRST_VERSION`]; `cut_short` alone; none |
 //! | 0.1.7 | `steps_continue`; the variants of a case | false; all runs have met the case's own faults |
 //! | 0.1.8 | `sequences_step_faults`; the size of the map | false; unknown |
+//! | 0.1.9 | the measures of jobs | none, and they do not give the answer unasked |
 
 /// The only release whose runs have no provenance.
 pub const FIRST_VERSION: &str = "0.1.6";
+
+/// The scripts of stored studies may print these names. Such a script keeps its column, as a factor does.
+pub const FREE_FOR_SCRIPTS: [&str; 4] = ["jobs_done", "job_share", "reward", "reward_share"];

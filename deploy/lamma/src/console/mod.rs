@@ -1,5 +1,6 @@
 //! A run's progress and result as terminal text.
 
+mod jobs;
 pub mod progress;
 pub mod question;
 pub mod show;

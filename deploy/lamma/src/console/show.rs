@@ -9,7 +9,7 @@ use lamma_planning::plan::stages::who_planned;
 use lamma_protocol::counted;
 use lamma_team::text::plain;
 
-use super::{is_verbose, question};
+use super::{is_verbose, jobs, question};
 use crate::out::{terminal_columns, wrap};
 
 const GOOD: Style = AnsiColor::Green.on_default().bold();
@@ -179,6 +179,9 @@ fn against(reference: Reference) -> &'static str {
 }
 
 fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
+    for (index, line) in jobs::lines(result).iter().enumerate() {
+        writeln!(out, "{HEAD}{:8}{HEAD:#} {line}", if index == 0 { "result" } else { "" })?;
+    }
     let plan = &result.plan;
     writeln!(
         out,
@@ -207,7 +210,10 @@ fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
         writeln!(out, "{HEAD}planner{HEAD:#}  {}", plain(planner))?;
     }
     let goal = &result.goal;
-    writeln!(out, "{HEAD}goal{HEAD:#}     {} of {} facts hold", goal.reached, goal.total)?;
+    // Optional jobs are no part of this count.
+    if goal.total > 0 || result.jobs.is_empty() {
+        writeln!(out, "{HEAD}goal{HEAD:#}     {} of {} facts hold", goal.reached, goal.total)?;
+    }
     for missing in &goal.missing {
         writeln!(out, "         missing: {}", plain(missing))?;
     }

@@ -12,7 +12,7 @@ use lamma_team::text::plain;
 use super::{is_verbose, show};
 
 const HEAD: Style = Style::new().bold();
-/// Of missing goals, and of faults.
+/// Of missing goals, of jobs that were not done, and of faults.
 const MOST_LISTED: usize = 4;
 const STEPS: &str = "the list of steps and more details";
 
@@ -86,7 +86,7 @@ pub fn summary(launched: &Launched, service: Option<(f64, f64)>) -> String {
     out + &whereabouts(launched, STEPS)
 }
 
-fn first(mut items: Vec<String>) -> Vec<String> {
+pub(super) fn first(mut items: Vec<String>) -> Vec<String> {
     if items.len() > MOST_LISTED + 1 {
         let rest = items.split_off(MOST_LISTED).len();
         items.push(format!("and {rest} more"));

@@ -36,9 +36,11 @@ impl Mark {
         let Trial { audit, result, evidence, .. } = trial;
         let why = trial.failure(&twin.early);
         let is_unsafe = audit.violation.is_some();
-        let in_time = audit.parts.iter().filter(|part| is_in_time(part, deadline, &audit.overdue));
+        // Otherwise a method would rise in the ranking by skipping every optional job.
+        let parts = audit.parts.iter().chain(&audit.optional);
+        let in_time = parts.filter(|part| is_in_time(part, deadline, &audit.overdue));
         Mark {
-            goals: audit.parts.len(),
+            goals: audit.parts.len() + audit.optional.len(),
             goals_in_time: if is_unsafe { 0 } else { in_time.count() },
             makespan: why.is_none().then_some(result.plan.makespan),
             is_unsafe,

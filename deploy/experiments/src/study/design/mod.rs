@@ -339,7 +339,8 @@ impl Design {
 
     /// Whether its factors give `runs.csv` such a column.
     pub(super) fn has_column(&self, name: &str) -> bool {
-        self.column(name) != name || FURTHER.iter().any(|it| self.column(it.measure.key) == name)
+        self.column(name) != name
+            || FURTHER.iter().any(|it| it.measure.key != name && self.column(it.measure.key) == name)
     }
 
     /// Whether the folders of completed runs are kept.

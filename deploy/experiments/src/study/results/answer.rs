@@ -8,7 +8,7 @@ use super::comparisons::{Comparison, Comparisons};
 use super::measures::View;
 use crate::engine::runs::Scope;
 use crate::statistics::{Mean, Rate, p_text};
-use crate::study::quantities::{COMPLETED, Kind, Quantity};
+use crate::study::quantities::{COMPLETED, Kind, MAKESPAN, Quantity};
 
 /// Without this, every method would look immune to a bad network.
 pub const MESSAGE_FAULTS: &str = "Resending lost and late messages takes no logical time. Unless a robot is \
@@ -139,6 +139,7 @@ fn completion(view: &View<'_>, comparisons: &Comparisons) -> String {
     let differs = comparisons.by(COMPLETED).any(Comparison::is_significant);
     let opening = match view.headline.measure.scope {
         Scope::CompletedRuns => "Only completed runs are counted",
+        Scope::AllRuns if view.beside.contains(&MAKESPAN) => "Only completed runs have a makespan",
         Scope::AllRuns => "Completed runs",
     };
     format!("{opening}: {shares}{}.", if differs { ", a significant difference" } else { "" })

@@ -6,7 +6,9 @@ use super::selection::Selection;
 use crate::engine::runs::{Cell, RunTable, SAME_GOAL, Unit};
 use crate::statistics::Mean;
 use crate::statistics::resampling::bootstrap;
-use crate::study::quantities::{COMPLETED, Kind, MAKESPAN, OUTAGE, Quantity, USUAL, WALL};
+use crate::study::quantities::{
+    COMPLETED, COST, Family, JOB_SHARE, Kind, MAKESPAN, OUTAGE, Quantity, REWARD_SHARE, USUAL, WALL,
+};
 
 /// A table of runs, seen as a comparison.
 pub struct View<'a> {
@@ -17,7 +19,7 @@ pub struct View<'a> {
     pub quantities: Vec<Quantity>,
     /// The quantity that answers the study's question.
     pub headline: Quantity,
-    /// What stands beside it: the problem's metric, and times on the clock in a study that measures time.
+    /// What stands beside it: the problem's metric, the makespan beside the share of jobs, and times on the clock in a study that measures time.
     pub beside: Vec<Quantity>,
     /// The cells of the baseline, one for each setting that has runs.
     pub settings: Vec<Cell>,
@@ -34,11 +36,20 @@ impl<'a> View<'a> {
         };
         let mut quantities = Vec::from_iter(selection.named.iter().copied().filter(is_usable));
         let mut beside = if measures_time { vec![WALL, OUTAGE] } else { Vec::new() };
-        let first = quantities.first().copied().unwrap_or(MAKESPAN);
+        let mut first = quantities.first().copied().unwrap_or(MAKESPAN);
         if quantities.is_empty() {
-            let further = selection.cost().into_iter().chain(selection.of_script.iter().copied());
+            let (cost, shares) = (selection.in_study(COST), telling_shares(table, selection));
+            let further = cost.into_iter().chain(shares.clone()).chain(selection.of_script.iter().copied());
             quantities.extend(USUAL.into_iter().chain(further).filter(is_usable));
-            beside.extend(selection.cost());
+            first = shares.first().copied().unwrap_or(MAKESPAN);
+            // Runs that choose different jobs have no comparable makespans, and their metric only repeats the reward.
+            if Some(first) != selection.in_study(REWARD_SHARE) {
+                beside.extend(cost.into_iter().chain([MAKESPAN]));
+            }
+            for quantity in quantities.iter_mut().filter(|it| it.family != Family::Host && **it != COMPLETED)
+            {
+                quantity.family = if *quantity == first { Family::Main } else { Family::Secondary };
+            }
         } else if !quantities.contains(&COMPLETED) {
             quantities.insert(0, COMPLETED);
         }
@@ -109,6 +120,22 @@ impl<'a> View<'a> {
         };
         Vec::from_iter(dimensions.iter().map(level)).join(", ")
     }
+}
+
+/// The share of the reward if there are rewards, and that of the jobs if some were not done.
+fn telling_shares(table: &RunTable, selection: &Selection) -> Vec<Quantity> {
+    let (Some(reward), Some(jobs)) = (selection.in_study(REWARD_SHARE), selection.in_study(JOB_SHARE)) else {
+        return Vec::new();
+    };
+    let values =
+        |quantity: Quantity| table.rows().filter_map(move |row| row.get(quantity.measure.key).as_f64());
+    // An answer must not leave out the stored runs that lack these measures.
+    if table.rows().any(|row| row.get("outcome") != "error" && row.get(jobs.measure.key).is_null()) {
+        return Vec::new();
+    }
+    let mut shares = Vec::from_iter(values(reward).next().map(|_| reward));
+    shares.extend(values(jobs).any(|share| share < 1.0).then_some(jobs));
+    shares
 }
 
 pub fn with_level(cell: &[usize], dimension: usize, level: usize) -> Cell {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::engine::runs::Measure;
 use crate::study::design::Design;
-use crate::study::quantities::{self, COST, FURTHER, Family, Quantity};
+use crate::study::quantities::{self, FURTHER, Family, Quantity};
 use crate::study::script::{MOST_MEASURES, Scores};
 
 #[derive(Default)]
@@ -22,15 +22,17 @@ pub struct Selection {
 impl Selection {
     /// The keys of columns are static. A study leaks a few short names, once.
     pub fn of(design: &Design, scores: &BTreeMap<usize, Scores>) -> Selection {
-        let in_study = |quantity: Quantity| {
-            let key = &*design.column(quantity.measure.key).leak();
-            Quantity { measure: Measure { key, ..quantity.measure }, ..quantity }
-        };
         let mut largest: BTreeMap<&String, f64> = BTreeMap::new();
         for (name, value) in scores.values().flatten().flatten() {
             let known = largest.entry(name).or_default();
             *known = known.max(value.unwrap_or(0.0).abs());
         }
+        let is_printed = |key: &str| largest.keys().any(|name| *name == key);
+        let in_study = |quantity: Quantity| {
+            let key = quantity.measure.key;
+            let key = &*if is_printed(key) { format!("{key}_measured") } else { design.column(key) }.leak();
+            Quantity { measure: Measure { key, ..quantity.measure }, ..quantity }
+        };
         let printed = |name: &String| {
             // Three significant digits.
             let digits = largest.get(name).filter(|it| **it > 0.0).map_or(0.0, |it| 2.0 - it.log10().floor());
@@ -40,7 +42,7 @@ impl Selection {
             }
         };
         let named = |(position, name): (usize, &String)| {
-            let built_in = quantities::built_in().find(|it| it.measure.key == name);
+            let built_in = quantities::built_in().find(|it| it.measure.key == name && !is_printed(name));
             let quantity = built_in.map_or_else(|| printed(name), in_study);
             match quantity.family {
                 Family::Host => quantity,
@@ -58,7 +60,8 @@ impl Selection {
         }
     }
 
-    pub(crate) fn cost(&self) -> Option<Quantity> {
-        self.further.iter().find(|(key, _)| *key == COST.measure.key).map(|(_, quantity)| *quantity)
+    /// One of [`FURTHER`], with its column in this study.
+    pub(crate) fn in_study(&self, quantity: Quantity) -> Option<Quantity> {
+        self.further.iter().find(|(key, _)| *key == quantity.measure.key).map(|(_, quantity)| *quantity)
     }
 }

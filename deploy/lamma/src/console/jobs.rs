@@ -1,0 +1,36 @@
+//! The lines of a result that say which jobs were done.
+
+use lamma_planning::mission::result::{JobState, RunResult};
+use lamma_team::job_totals::JobTotals;
+use lamma_team::text::plain;
+
+use super::is_verbose;
+use super::summary::first;
+
+/// The totals, then the missed jobs and the skipped ones. Empty if the totals say no more than the outcome.
+pub(super) fn lines(result: &RunResult) -> Vec<String> {
+    let totals = JobTotals::of(&result.jobs);
+    if totals.reward.is_none() && totals.done == totals.total {
+        return Vec::new();
+    }
+    let mut undone = Vec::new();
+    for (state, word) in [(JobState::Missed, "missed"), (JobState::Skipped, "skipped")] {
+        for job in result.jobs.iter().filter(|job| job.state == state) {
+            undone.push(plain(&match &job.reason {
+                Some(reason) if job.reason != result.reason => {
+                    // Most reasons begin with the job's name.
+                    let is_named = reason.strip_prefix(&job.name).is_some_and(|rest| rest.starts_with(' '));
+                    if is_named {
+                        format!("{word}: {reason}")
+                    } else {
+                        format!("{word}: {}: {reason}", job.name)
+                    }
+                }
+                _ => format!("{word}: {}", job.name),
+            }));
+        }
+    }
+    let mut lines = if is_verbose() { undone } else { first(undone) };
+    lines.insert(0, totals.to_string());
+    lines
+}
