@@ -216,8 +216,9 @@ def _result(printed: Mapping[str, Any], folder: Path, callbacks: Callbacks) -> R
 
 
 def _job_result(job: Mapping[str, Any], callbacks: Callbacks) -> JobResult:
-    known = {it.name: job[it.name] for it in fields(JobResult)}
-    return JobResult(**known | {"robots": tuple(job["robots"]), "reason": job["reason"] and callbacks.readable(job["reason"])})
+    known: dict[str, Any] = {it.name: job[it.name] for it in fields(JobResult)}
+    known |= {"robots": tuple(job["robots"]), "reason": job["reason"] and callbacks.readable(job["reason"])}
+    return JobResult(**known)
 
 
 class _StepCounter:

@@ -86,7 +86,7 @@ def test_a_final_place_has_no_service_time():
 
 def test_a_world_of_optional_jobs_is_shown_without_warnings():
     site = copy.deepcopy(WARD)
-    site["kinds"]["medic"]["skills"].append("carry")
+    site["kinds"]["medic"]["payload"] = 1
     site["jobs"]["carry meal1"] = {"from": "left", "to": "right", "deadline": 200, "reward": 2}
     for end in (None, "gate"):
         site["robots"]["ann"]["end"] = end
