@@ -33,6 +33,7 @@ mod stored;
 mod suspension;
 mod waits;
 mod wall_clock;
+mod windows;
 mod withdrawal;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

@@ -16,9 +16,17 @@ pub struct Pace {
     pub factor: f64,
     /// When that step ends. Nobody could tell the pace before.
     pub known_at: Time,
+    /// The other robot in that step whose slowness this is.
+    #[serde(default)]
+    pub partner: Option<AgentId>,
 }
 
 impl Pace {
+    /// The robot that this tells of: a crew works at the pace of its slowest member.
+    pub fn slowest(&self) -> AgentId {
+        self.partner.unwrap_or(self.agent)
+    }
+
     /// The factor of a robot's step, by changes that are listed in their order.
     pub fn of(changes: &[Pace], agent: AgentId, step: (Epoch, StepIndex)) -> f64 {
         let last = changes.iter().rfind(|pace| pace.agent == agent && pace.from <= step);

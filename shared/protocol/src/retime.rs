@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AgentId, StepIndex};
-use crate::message::{Gate, Step};
+use crate::message::{Act, Gate, Step};
 use crate::timing::{Slot, Time};
 use crate::waits::{Awaited, Waits};
 
@@ -26,12 +26,20 @@ pub struct ScheduledStep {
     /// What else it waits for.
     #[serde(default)]
     pub waits: Waits,
+    /// Its action, which names the robots that set its pace. Schedules of earlier releases lack it.
+    #[serde(default)]
+    pub act: Option<Act>,
 }
 
 impl ScheduledStep {
     /// The timing of a step as it is sent to its robot.
     pub fn of(step: &Step) -> Self {
-        ScheduledStep { gates: step.gates.clone(), slot: step.slot, waits: step.waits.clone() }
+        ScheduledStep {
+            gates: step.gates.clone(),
+            slot: step.slot,
+            waits: step.waits.clone(),
+            act: Some(step.act.clone()),
+        }
     }
 }
 
@@ -116,7 +124,12 @@ mod tests {
         let step = |rank, start, gates, end| {
             let (start, duration) = (Time::from_units(start), Time::from_units(2.0));
             let slot = Slot { rank, start, duration, next: None, overlapped: false, flexible };
-            vec![ScheduledStep { gates, slot: Some(slot), waits: Waits { begin: Vec::new(), end } }]
+            vec![ScheduledStep {
+                gates,
+                slot: Some(slot),
+                waits: Waits { begin: Vec::new(), end },
+                act: None,
+            }]
         };
         let gate = |agent| Gate { agent: AgentId(agent), done: StepIndex(1) };
         let plan = [
@@ -140,8 +153,12 @@ mod tests {
     fn a_step_waits_for_the_real_end_of_a_step_of_an_earlier_epoch() {
         let [start, duration, planned, actual] = [3.001, 2.0, 3.0, 9.0].map(Time::from_units);
         let slot = Slot { rank: 0, start, duration, next: None, overlapped: false, flexible: true };
-        let step =
-            |begin| ScheduledStep { gates: vec![], slot: Some(slot), waits: Waits { begin, end: vec![] } };
+        let step = |begin| ScheduledStep {
+            gates: vec![],
+            slot: Some(slot),
+            waits: Waits { begin, end: vec![] },
+            act: None,
+        };
         let plan = [(0, vec![step(vec![Awaited::Earlier(0)])]), (1, vec![step(vec![])])].into();
         let slots = retime(&plan, &[Moment { planned, actual }], Time::from_units(0.001), |_, _| 1.0);
         assert_eq!(Vec::from_iter(slots.values().map(|slot| slot.start.units())), [9.001, 3.001]);

@@ -7,10 +7,13 @@
 
 use std::collections::BTreeMap;
 
+use lamma_planner::interpreter::Violation;
 use lamma_planner::timed::{SEPARATION, Target};
 use lamma_protocol::message::{Cause, Gate, Refusal, Request};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Awaited, Continuity, Holdup, Moment, RunningStep, Setback, StepIndex, Waits};
+use lamma_protocol::{
+    AgentId, Awaited, Continuity, Holdup, Moment, Pace, RunningStep, Setback, StepIndex, Waits,
+};
 use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
@@ -134,7 +137,8 @@ impl Arbiter {
 
     fn running_step(&self, agent: AgentId, request: &Request, (start, end): (Time, Time)) -> RunningStep {
         let Request { epoch, step, .. } = *request;
-        let unslowed = || Time::from_units((end - start).units() / self.paces.factor(agent));
+        let unslowed =
+            || Time::from_units((end - start).units() / Pace::of(&self.paces.changes, agent, (epoch, step)));
         let duration = request.slot.map_or_else(unslowed, |slot| slot.duration);
         RunningStep { agent, epoch, step, act: request.act.clone(), start, duration, end, is_open: false }
     }
@@ -174,7 +178,7 @@ impl Arbiter {
     pub(super) fn carry_steps_over(&mut self) {
         // The next plan counts on the ends of all listed steps.
         while let Some((key, broken)) = self.first_broken_invariant() {
-            self.abort(key, Cause::Precondition, &broken);
+            self.abort_for(key, &broken);
         }
         let open = self.open.iter().map(|open| &open.begun).map(|begun| RunningStep {
             is_open: true,
@@ -188,10 +192,10 @@ impl Arbiter {
         (continuing.opened_at, continuing.is_under_way) = (self.steps.time, false);
     }
 
-    fn first_broken_invariant(&self) -> Option<(StepKey, String)> {
-        self.open.with_keys().find_map(|(key, open)| {
-            Some((key, self.timed.invariant(&self.state, &open.action).err()?.to_string()))
-        })
+    fn first_broken_invariant(&self) -> Option<(StepKey, Violation)> {
+        self.open
+            .with_keys()
+            .find_map(|(key, open)| Some((key, self.timed.invariant(&self.state, &open.action).err()?)))
     }
 
     pub(super) fn continuity(&self) -> Option<Continuity> {

@@ -58,6 +58,9 @@ pub(super) enum Entry {
         /// Replay must refuse this request again, and not lend the skill as it does for older records.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         withheld: bool,
+        /// Why the step was known to end too late. Earlier releases began such a step, and so does their replay.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        lateness: Option<String>,
     },
     /// A step was granted ahead.
     Queued { at: Tick, agent: AgentId, request: Request, version: u64, session: Session },
@@ -110,7 +113,16 @@ impl Arbiter {
     pub(crate) fn judge(&mut self, agent: AgentId, request: Request, session: Option<Session>) {
         let action = &request.act.action;
         let withheld = !self.has_skill(agent, action) && self.is_former_skill(action);
-        self.transact(Entry::Judged { at: self.now, agent, request, version: 0, session, withheld });
+        let lateness = self.lateness(agent, &request);
+        self.transact(Entry::Judged {
+            at: self.now,
+            agent,
+            request,
+            version: 0,
+            session,
+            withheld,
+            lateness,
+        });
     }
 
     /// Grants a step behind the robot's running one, if that is safe. Returns whether it was granted.
@@ -160,9 +172,9 @@ impl Arbiter {
     pub(super) fn apply(&mut self, entry: &Entry) {
         let recording = &Recording(());
         match entry {
-            Entry::Judged { at, agent, request, session, .. } => {
+            Entry::Judged { at, agent, request, session, lateness, .. } => {
                 self.now = *at;
-                self.settle(recording, *agent, request, *session);
+                self.settle(recording, *agent, request, *session, lateness.as_deref());
             }
             Entry::Queued { at, agent, request, session, .. } => {
                 self.now = *at;

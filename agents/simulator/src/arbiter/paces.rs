@@ -1,18 +1,20 @@
 //! Simulated robots that are slow: how long their steps take, and the pause in which the coordinator hears of it.
 //!
 //! A fault experiment injects a slowdown; a *pace* is the factor on a robot's durations from one of its steps
-//! on. When the first step at a new, slow pace has ended, or a hidden fact was discovered, `pauses_at` has
+//! on, and a crew has the pace of its slowest member.
+//! When the first step at a new, slow pace has ended, or a hidden fact was discovered, `pauses_at` has
 //! the sequencer hold back further steps until the coordinator has decided whether to replan.
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::message::Request;
+use lamma_protocol::message::{Act, Request};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Pace};
 use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
 use super::inputs::Injection;
+use crate::open_step::Begun;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Paces {
@@ -32,21 +34,21 @@ impl Paces {
         Paces { has_discovery: has_hidden_state, ..Paces::default() }
     }
 
-    /// How long a step of `agent` really takes.
-    pub(crate) fn duration(&self, agent: AgentId, planned: f64) -> f64 {
-        planned * self.factor(agent)
-    }
-
-    pub fn factor(&self, agent: AgentId) -> f64 {
+    fn factor(&self, agent: AgentId) -> f64 {
         self.injected.get(&agent).copied().unwrap_or(1.0)
     }
 
-    /// Records a change of pace for a step that begins at `start`. The team knows of it only at the step's
-    /// `end`.
-    pub(crate) fn note(&mut self, agent: AgentId, request: &Request, start: Time, end: Time) {
-        let (from, factor) = ((request.epoch, request.step), self.factor(agent));
-        if start < end && factor != Pace::of(&self.changes, agent, from) {
-            self.changes.push(Pace { agent, from, factor, known_at: end });
+    /// The end of an aborted step never comes. Its pace is known now if it has outlasted its planned duration, and
+    /// else not at all.
+    pub(super) fn cut_short(&mut self, begun: &Begun) {
+        let is_its = |pace: &Pace| (pace.agent, pace.from.0, pace.from.1) == begun.id();
+        let Some(position) = self.changes.iter().rposition(is_its) else { return };
+        let pace = &mut self.changes[position];
+        let planned = Time::from_units(begun.duration().units() / pace.factor);
+        if begun.reached - begun.start > planned {
+            pace.known_at = pace.known_at.min(begun.reached);
+        } else if pace.known_at > begun.reached {
+            self.changes.remove(position);
         }
     }
 
@@ -58,7 +60,39 @@ impl Paces {
     }
 }
 
+/// The robot that sets a step's pace.
+pub(super) struct Slowest {
+    robot: AgentId,
+    pub factor: f64,
+}
+
 impl Arbiter {
+    /// A step takes as long as its slowest robot needs.
+    pub(super) fn pace_in(&self, agent: AgentId, act: &Act) -> Slowest {
+        let mut slowest = Slowest { robot: agent, factor: self.paces.factor(agent) };
+        if !self.paces.injected.is_empty() {
+            for robot in self.members_in(agent, act) {
+                let factor = self.paces.factor(robot);
+                if factor > slowest.factor {
+                    slowest = Slowest { robot, factor };
+                }
+            }
+        }
+        slowest
+    }
+
+    /// Records a change of pace for a step that begins at `start`. The team knows of it only at the step's
+    /// `end`.
+    pub(super) fn note_pace(&mut self, agent: AgentId, request: &Request, start: Time, end: Time) {
+        let Slowest { robot, factor } = self.pace_in(agent, &request.act);
+        let (from, changes) = ((request.epoch, request.step), &mut self.paces.changes);
+        let known = changes.iter().rfind(|pace| pace.slowest() == robot).map_or(1.0, |pace| pace.factor);
+        if start < end && (factor != known || factor != Pace::of(changes, agent, from)) {
+            let partner = (robot != agent).then_some(robot);
+            changes.push(Pace { agent, from, factor, known_at: end, partner });
+        }
+    }
+
     /// The agent's steps that begin from now on take `factor` times as long.
     pub fn set_slowdown(&mut self, agent: AgentId, factor: f64) {
         if self.paces.factor(agent) != factor {

@@ -196,6 +196,7 @@ impl Arbiter {
         agent: AgentId,
         request: &Request,
         session: Option<Session>,
+        lateness: Option<&str>,
     ) {
         if request.epoch != self.epoch {
             let reason = format!("epoch {} is over; the current epoch is {}", request.epoch.0, self.epoch.0);
@@ -223,6 +224,8 @@ impl Arbiter {
         let refusal = if failures > 0 && !is_doomed {
             (0..failures).for_each(|_| self.write_failure(agent));
             self.fail_at_once(agent, request)
+        } else if let Some(details) = lateness {
+            Some((Cause::TooLate, details.to_owned()))
         } else {
             self.try_to_begin(agent, request, session, is_doomed).err()
         };
@@ -259,6 +262,11 @@ impl Arbiter {
             return Err((Cause::NotAllowed, reason));
         }
         self.begin(agent, request, session, is_doomed).map_err(|error| {
+            if let BeginError::Condition(broken) | BeginError::Invariant(broken) = &error
+                && let Some(missed) = self.missed_window(broken)
+            {
+                return missed;
+            }
             let cause = match error {
                 BeginError::Unseen(_) => Cause::Unseen,
                 _ if self.reveal_conditions(&ground_act(&request.act)) => Cause::Assumption,

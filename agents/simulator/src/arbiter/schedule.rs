@@ -8,7 +8,7 @@
 
 use lamma_planner::interpreter::Violation;
 use lamma_protocol::UNRANKED;
-use lamma_protocol::message::{Cause, Request};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;
@@ -78,7 +78,7 @@ impl Arbiter {
         };
         let begun = &mut self.open[key].begun;
         if !self.executors.contains(&begun.agent) {
-            self.abort(key, Cause::Precondition, &broken.to_string());
+            self.abort_for(key, &broken);
             return false;
         }
         // Only its executor can end a real step.

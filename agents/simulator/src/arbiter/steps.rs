@@ -80,7 +80,7 @@ impl Arbiter {
             return Err(BeginError::Unseen(fact));
         }
         let planned = self.duration_in(&self.state, request, &action)?;
-        let duration = self.paces.duration(agent, planned);
+        let duration = planned * self.pace_in(agent, &request.act).factor;
         let end = start + Time::from_units(duration);
         let change = self.try_start(&action, &reserved, start, (planned, duration))?;
         if session.is_some() && ends_by_itself(request) {
@@ -104,7 +104,7 @@ impl Arbiter {
             stretch: self.stretch_of(request, (start, end)).filter(|_| action.is_durative()),
         };
         trial::apply(&mut self.state, &change);
-        self.paces.note(agent, request, start, end);
+        self.note_pace(agent, request, start, end);
         if action.is_durative() || begun.attempt.is_some() || is_doomed {
             self.write_begun(&begun, &change);
         }
@@ -188,7 +188,7 @@ impl Arbiter {
 
     /// How long the agent's step would take if it began now.
     pub(crate) fn duration_of(&self, agent: AgentId, request: &Request) -> f64 {
-        self.paces.duration(agent, self.planned_duration(&self.state, request).unwrap_or(0.0))
+        self.planned_duration(&self.state, request).unwrap_or(0.0) * self.pace_in(agent, &request.act).factor
     }
 
     pub(super) fn planned_duration(&self, state: &WorldState, request: &Request) -> Result<f64, BeginError> {
@@ -263,7 +263,8 @@ impl Arbiter {
         {
             return Err(BeginError::Unseen(fact));
         }
-        let duration = self.paces.duration(agent, self.interpreter.duration(&self.state, &action)?);
+        let duration =
+            self.interpreter.duration(&self.state, &action)? * self.pace_in(agent, &request.act).factor;
         if !self.watched.monitors.is_empty() {
             let mut after = self.state.clone();
             let change = self.interpreter.apply(&mut after, &action)?;
@@ -271,7 +272,7 @@ impl Arbiter {
         }
         let change = self.interpreter.apply(&mut self.state, &action)?;
         let start = self.start_after(agent, &request.gates, &request.waits);
-        self.paces.note(agent, request, Time::from_units(start), Time::from_units(start + duration));
+        self.note_pace(agent, request, Time::from_units(start), Time::from_units(start + duration));
         self.commit(agent, request, (start, start + duration), &change);
         self.learn_effects(Some(&action));
         self.complete(agent, start + duration);
@@ -309,7 +310,7 @@ impl Arbiter {
         let Begun { agent, reached, end, .. } = self.open[key].begun;
         let real = self.executors.contains(&agent);
         if let (Err((_, broken)), false) = (self.flow(&[key], reached, end), real) {
-            return self.abort(key, Cause::Precondition, &broken.to_string());
+            return self.abort_for(key, &broken);
         }
         let open = &self.open[key];
         if open.begun.is_doomed {
@@ -327,7 +328,7 @@ impl Arbiter {
         };
         let change = match change {
             Ok(change) => change,
-            Err(broken) => return self.abort(key, Cause::Precondition, &broken.to_string()),
+            Err(broken) => return self.abort_for(key, &broken),
         };
         let OpenStep { begun, action, .. } = self.open.remove(key);
         self.commit(agent, &begun.request, (begun.start.units(), end.units()), &change);
@@ -352,6 +353,13 @@ impl Arbiter {
         self.begin_next(agent);
     }
 
+    /// Aborts an open step whose conditions no longer hold.
+    pub(super) fn abort_for(&mut self, key: StepKey, broken: &Violation) {
+        let missed = self.missed_window(broken);
+        let (cause, details) = missed.unwrap_or_else(|| (Cause::Precondition, broken.to_string()));
+        self.abort(key, cause, &details);
+    }
+
     /// Ends an open step without its end effects. Its start effects are undone; continuous effects so far stay.
     pub(super) fn abort(&mut self, key: StepKey, cause: Cause, details: &str) {
         let begun = self.open.remove(key).begun;
@@ -371,6 +379,7 @@ impl Arbiter {
             return;
         }
         self.note_closed(agent, &begun.request, (begun.start, begun.reached));
+        self.paces.cut_short(&begun);
         self.note_setback(agent, &begun.request, cause, details);
         self.settle_ends();
         if begun.request.epoch == self.epoch {

@@ -326,7 +326,7 @@ impl Sequencer {
         }
         self.round.held.remove(&agent);
         let start = now.units();
-        self.arbiter.set_slowdown(agent, self.faults.factor(agent, start));
+        self.faults.slow_down(&mut self.arbiter, agent, &request.act, start);
         // After a restart, the failure of this step may be in the journal already.
         if !self.arbiter.is_to_fail(agent) && !self.faults.inject_failure(&mut self.arbiter, agent, start) {
             let draw = self.faults.next_failure(agent, |time| time < start);

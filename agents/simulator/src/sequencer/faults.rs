@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;
 use std::ops::Range;
 
+use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Node, OutageCause};
 
@@ -247,6 +248,15 @@ impl TimedFaults {
         let active =
             self.slow_spells.iter().filter(|spell| spell.agent == agent && spell.starts.contains(&start));
         active.map(|spell| spell.factor).fold(1.0, f64::max)
+    }
+
+    /// Tells the arbiter the paces of all robots in a step that begins at `start`.
+    pub(super) fn slow_down(&self, arbiter: &mut Arbiter, agent: AgentId, act: &Act, start: f64) {
+        if !self.slow_spells.is_empty() {
+            for robot in arbiter.members_in(agent, act) {
+                arbiter.set_slowdown(robot, self.factor(robot, start));
+            }
+        }
     }
 
     /// Forgets the robot's failure times for which `is_past` holds, and returns the first of the others.

@@ -176,7 +176,7 @@ impl HaltingSequencer {
                 {
                     self.round.failed = Some((agent, held.request.step));
                 }
-                self.arbiter.set_slowdown(agent, self.faults.factor(agent, time));
+                self.faults.slow_down(&mut self.arbiter, agent, &held.request.act, time);
                 self.release(agent, held);
             }
         }

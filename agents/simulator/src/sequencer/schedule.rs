@@ -31,7 +31,11 @@ impl Schedule {
     pub(crate) fn set_steps(&mut self, steps: ScheduledSteps, arbiter: &Arbiter, faults: &TimedFaults) {
         // With outages, no start is known in advance.
         if !faults.slow_spells.is_empty() && !arbiter.has_outages() {
-            let factor = |(agent, _): StepId, start: Time| faults.factor(agent, start.units());
+            let factor = |(agent, index): StepId, start: Time| {
+                let act = steps[&agent.0][index.index()].act.as_ref();
+                let robots = act.map_or_else(|| vec![agent], |act| arbiter.members_in(agent, act));
+                robots.into_iter().map(|robot| faults.factor(robot, start.units())).fold(1.0, f64::max)
+            };
             self.slots = retime(&steps, &arbiter.earlier_ends(), Time::from_units(SEPARATION), factor);
         }
         self.steps = Some(steps);

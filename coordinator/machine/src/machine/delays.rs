@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::Name;
 use lamma_planning::plan::request::Delay;
 use lamma_planning::plan::retime::retimed;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
@@ -53,7 +54,8 @@ impl Coordinator {
         // A step that continues may be slow without being late yet.
         let now = status.paused_at.or(self.continuity().map(|_| Time::from_units(status.time)));
         let measured = |agent: AgentId, by: Option<Time>| {
-            let is_known = |pace: &&Pace| pace.agent == agent && by.is_none_or(|now| pace.known_at <= now);
+            let is_known =
+                |pace: &&Pace| pace.slowest() == agent && by.is_none_or(|now| pace.known_at <= now);
             let last = status.paces.iter().rfind(is_known);
             let pace = last.map_or(self.fleet.tempo.pace(agent), |pace| pace.factor);
             if pace < SLOWER { 1.0 } else { pace.min(SLOWEST) }
@@ -153,9 +155,15 @@ impl Coordinator {
         let has_slowed = |agent: &AgentId| paces.get(agent.index()).is_some_and(|own| own.has_slowed());
         let slowed: Vec<AgentId> = self.fleet.roster.alive().filter(has_slowed).collect();
         let first = *slowed.first()?;
+        let members = BTreeMap::from_iter(self.config.team.members.iter().map(|it| &it.name).zip(0_usize..));
         let timeline = |pace: fn(Paces) -> f64| {
             self.retimed(plan, |step @ (agent, index)| {
-                if index < told[agent.index()] { self.pace_of(step) } else { pace(paces[agent.index()]) }
+                if index < told[agent.index()] {
+                    return self.pace_of(step);
+                }
+                let partners = plan.steps[agent.index()][index.index()].act.args.iter().skip(1);
+                let partners = partners.filter_map(|name| paces.get(*members.get(&Name::new(name))?));
+                partners.map(|own| pace(*own)).fold(pace(paces[agent.index()]), f64::max)
             })
         };
         let (expected, projected) = (timeline(|own| own.allowed), timeline(|own| own.expected));

@@ -335,7 +335,8 @@ pub(crate) fn charge_refusal(
         core.forget_replans();
     }
     let is_counted = refusal.cause == RefusalCause::Failed && core.view().status().has_executors;
-    if !is_counted {
+    // Nothing is wrong with a step that was only late, so later plans need not avoid it.
+    if !is_counted && refusal.cause != RefusalCause::TooLate {
         charge(core, vocabulary, unavailable, missions, &owners, &refusal.act, &refusal.reason());
     }
 }

@@ -72,6 +72,11 @@ impl TimedAction {
         if at == Moment::Start { Some(&self.start) } else { self.end.as_ref() }
     }
 
+    /// Its `over all` condition.
+    pub fn invariant(&self) -> Option<&GroundCondition> {
+        self.during.as_ref().map(|during| &during.precondition)
+    }
+
     /// Whether a plan chooses its duration.
     pub(super) fn is_flexible(&self) -> bool {
         self.is_durative() && self.bounds.iter().all(|(_, is, _)| *is != Comparison::Equal)

@@ -23,6 +23,8 @@ pub enum Cause {
     Assumption,
     /// It depends on a hidden fact that nobody has seen.
     Unseen,
+    /// A timed literal ends what it needs before the step can end.
+    TooLate,
 }
 
 impl Cause {
@@ -42,6 +44,7 @@ impl Cause {
             Cause::Failed => Some(FAILED),
             Cause::Assumption => Some("an assumption was wrong"),
             Cause::Unseen => Some("nobody has seen this yet"),
+            Cause::TooLate => Some("too late"),
             Cause::StaleEpoch | Cause::TooEarly | Cause::NotAllowed | Cause::Precondition => None,
         }
     }

@@ -126,7 +126,9 @@ impl From<StoredRefusal> for Refusal {
             RefusalKind::TooEarly => (Cause::TooEarly, reason.as_str()),
             RefusalKind::NotAllowed => (Cause::NotAllowed, reason.as_str()),
             RefusalKind::Precondition => {
-                let named = [Cause::Failed, Cause::Assumption, Cause::Unseen].into_iter().find_map(by_prefix);
+                let named = [Cause::Failed, Cause::Assumption, Cause::Unseen, Cause::TooLate]
+                    .into_iter()
+                    .find_map(by_prefix);
                 named.unwrap_or((Cause::Precondition, reason.as_str()))
             }
         };
@@ -140,7 +142,7 @@ impl From<Refusal> for StoredRefusal {
             Cause::StaleEpoch => RefusalKind::StaleEpoch,
             Cause::TooEarly => RefusalKind::TooEarly,
             Cause::NotAllowed => RefusalKind::NotAllowed,
-            Cause::Precondition | Cause::Failed | Cause::Assumption | Cause::Unseen => {
+            Cause::Precondition | Cause::Failed | Cause::Assumption | Cause::Unseen | Cause::TooLate => {
                 RefusalKind::Precondition
             }
         };

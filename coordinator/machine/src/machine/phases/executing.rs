@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::multi_agent::own_name;
+use lamma_planner::timed::SEPARATION;
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::{ActionResult, OutcomeKind};
@@ -105,8 +106,12 @@ impl Coordinator {
             return self.replan_on_discovery(&text);
         }
         self.fault(text);
-        let is_expected =
-            (self.options.has_failure_rate || self.continuity().is_some()) && refusal.cause == Cause::Failed;
+        let is_expected = match refusal.cause {
+            Cause::Failed => self.options.has_failure_rate || self.continuity().is_some(),
+            // An overloaded team misses many deadlines. But a plan that is late from its start is at fault.
+            Cause::TooLate => self.fleet.view.time() > self.mission.plan_start + 2.0 * SEPARATION,
+            _ => false,
+        };
         self.outbox.refused = Some((self.fleet.epoch, agent, refusal));
         self.mission.expected_replans += u32::from(is_expected);
         self.replan("a step was refused");
