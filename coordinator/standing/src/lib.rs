@@ -45,12 +45,15 @@ mod testing;
 mod unavailable;
 mod vocabulary;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_machine::machine::service::{Activity, Service};
 use lamma_machine::machine::work::Done;
 use lamma_machine::machine::{Coordinator, map_job, tally};
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 use lamma_planning::team::Team;
 use lamma_protocol::record::{ApiObject, Entry};
 use lamma_protocol::{AgentId, Input, JobId, Machine, Output, Tick};
@@ -96,6 +99,8 @@ pub struct Rules {
     pub drain_factor: Option<f64>,
     /// What a robot without work does.
     pub idle: Option<IdleRule>,
+    /// For each robot that waits at a place when it has no work: the fact that it is there.
+    pub final_places: BTreeMap<Name, Condition>,
     /// Whether the language model is asked for another reading of a blocked mission.
     pub reconsiders: bool,
     /// Whether a reading may take so long that PDDL goals shall not wait for it.
@@ -330,7 +335,8 @@ impl Standing {
     fn follow_circumstances(&mut self) {
         let Standing { cx, missions, .. } = self;
         outages::follow_outages(cx, missions);
-        let guards = loads::guard_diverted_loads(&cx.core, &cx.vocabulary, missions);
+        let mut guards = loads::guard_diverted_loads(&cx.core, &cx.vocabulary, missions);
+        guards.extend_from_slice(self.dispatching.set_downs.bans());
         let goals = missions.submitted().flat_map(Mission::subgoals).map(|subgoal| &subgoal.goal);
         if cx.core.set_passing_bans(guards) | cx.core.set_requests(goals) {
             cx.epochs.request(&mut cx.core, Cause::Rules);

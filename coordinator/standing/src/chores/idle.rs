@@ -1,13 +1,15 @@
 //! A standing team's robots without work. The *idle rule* of `world.toml` is a condition and a goal, such as "if low on
 //! charge, recharge". A robot whose condition holds gets the goal as a *chore*: an internal mission that any submitted
-//! mission preempts.
+//! mission preempts. Otherwise a robot that has a *final place* gets the chore of going there.
 //!
 //! `Standing` calls `IdleRobots::look` in each turn. It also notes the robots whose *range* has to be checked: whether
 //! they can still reach a place to refill.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::service::ServiceView;
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::status::Attempt;
@@ -19,7 +21,7 @@ use crate::commands::Commands;
 use crate::context::Context;
 use crate::epochs::Cause;
 use crate::lifecycle::goals::parse_goal;
-use crate::missions::{Chore, Mission, Missions, Phase};
+use crate::missions::{Chore, Key, Mission, Missions, Phase};
 use crate::progress::Progress;
 use crate::vocabulary::Vocabulary;
 
@@ -45,7 +47,12 @@ pub struct IdleRule {
 pub(crate) struct IdleRobots {
     looked_at: Tick,
     version: Option<u64>,
+    called_away: CalledAway,
 }
+
+/// The robots that the idle rule has called away from their final places, each with the key that the next mission had
+/// then. Until that mission comes they do not return, since the rule might call them away again without end.
+type CalledAway = BTreeMap<AgentId, Key>;
 
 impl IdleRobots {
     /// Applies the idle rule, and notes whose range has to be checked.
@@ -54,12 +61,13 @@ impl IdleRobots {
         let is_calm = version == self.version && !cx.robots.ranges.has_moved_robots();
         let is_due = cx.now() >= self.looked_at.after_ms(if is_calm { LOOK_AGAIN_MS } else { LOOK_MS });
         let has_batteries = !cx.vocabulary.structure.consumables.is_empty();
-        if !(cx.settings.idle.is_some() || has_batteries) || !is_due || cx.stopping.is_some() {
+        if !(has_idle_jobs(cx) || has_batteries) || !is_due || cx.stopping.is_some() {
             return;
         }
         let Some(state) = cx.core.shared_state() else { return };
-        *self = IdleRobots { looked_at: cx.now(), version };
-        apply_idle_rule(cx, missions, plan, &state).carry_out(&mut cx.core, &mut cx.epochs);
+        (self.looked_at, self.version) = (cx.now(), version);
+        hand_out_idle_jobs(cx, missions, plan, &state, &mut self.called_away)
+            .carry_out(&mut cx.core, &mut cx.epochs);
         for (step, _) in cx.unavailable.failing_steps() {
             let mut schemas = cx.core.team().domain.actions.iter().filter(|it| it.name == step.action);
             if schemas.any(|action| cx.vocabulary.structure.consumables.is_refill(action)) {
@@ -84,15 +92,54 @@ impl IdleRobots {
     }
 }
 
+fn has_idle_jobs(cx: &Context) -> bool {
+    cx.settings.idle.is_some() || !cx.settings.final_places.is_empty()
+}
+
+/// The goal of the idle rule, if its condition holds for the robot.
+fn goal_by_rule(cx: &Context, state: &WorldState, robot: &str) -> Option<Condition> {
+    let rule = cx.settings.idle.as_ref()?;
+    // The rule may not fit this kind of robot.
+    let [when, goal] =
+        [&rule.when, &rule.goal].map(|text| parse_goal(&cx.core, &text.replace(IDLE_ROBOT, robot)).ok());
+    if cx.core.reaches(state, &when?) { goal } else { None }
+}
+
+/// What a robot without work has yet to achieve.
+fn idle_goal(
+    cx: &Context,
+    missions: &Missions,
+    state: &WorldState,
+    agent: AgentId,
+    called_away: &mut CalledAway,
+) -> Option<Condition> {
+    let name = cx.core.name_of(agent);
+    let place = cx.settings.final_places.get(&Name::new(&name));
+    let goal = match goal_by_rule(cx, state, &name) {
+        Some(goal) => {
+            if place.is_some_and(|place| cx.core.reaches(state, place)) {
+                called_away.insert(agent, missions.next_key());
+            }
+            goal
+        }
+        None if called_away.get(&agent) == Some(&missions.next_key()) => return None,
+        None => place?.clone(),
+    };
+    (!cx.core.reaches(state, &goal)).then_some(goal)
+}
+
 /// Gives each robot without work its idle job, or takes it from one that has got work.
-fn apply_idle_rule(
+fn hand_out_idle_jobs(
     cx: &Context,
     missions: &mut Missions,
     plan: Option<&RollingPlan>,
     state: &WorldState,
+    called_away: &mut CalledAway,
 ) -> Commands {
     let mut commands = Commands::default();
-    let Some(rule) = cx.settings.idle.clone() else { return commands };
+    if !has_idle_jobs(cx) {
+        return commands;
+    }
     let available = cx.core.roster().available();
     let in_step = cx.core.members_in_step();
     let between_turns = robots_between_turns(&cx.progress, missions);
@@ -117,15 +164,11 @@ fn apply_idle_rule(
         if has_chore || will_recharge || in_step.contains(&agent) || between_turns.contains(&name) {
             continue;
         }
-        // The rule may not fit this kind of robot.
-        let [Ok(when), Ok(goal)] =
-            [&rule.when, &rule.goal].map(|text| parse_goal(&cx.core, &text.replace(IDLE_ROBOT, &name)))
-        else {
+        let Some(goal) = idle_goal(cx, missions, state, agent, called_away) else {
+            missions.leftovers.setbacks.remove(&agent);
             continue;
         };
-        if !cx.core.reaches(state, &when) || cx.core.reaches(state, &goal) {
-            missions.leftovers.setbacks.remove(&agent);
-        } else if missions.leftovers.setbacks.get(&agent).is_none_or(|setback| setback.retry_at <= cx.now()) {
+        if missions.leftovers.setbacks.get(&agent).is_none_or(|setback| setback.retry_at <= cx.now()) {
             let mut task = MissionSpec::of_goal(&goal);
             task.subgoals[0].text = goal.to_string();
             task.subgoals[0].meant_for = vec![name.clone()];

@@ -1,6 +1,7 @@
 //! Chores: the missions that a standing team gives to its own robots, by the idle rule, to set down a load, or to tidy up.
 
 mod idle;
+mod late_loads;
 mod set_down;
 mod tidy;
 

@@ -1,5 +1,5 @@
 //! A load whose mission cannot go on is set down, so that its robot can do other work. It goes to the nearest place where it
-//! can be taken up again.
+//! can be taken up again, unless it is too late for that.
 //!
 //! The work is a *chore*, an internal mission. A standing team calls `look` to find such loads, and the dispatcher
 //! calls `hand_out`. A mission is *halted* if it is blocked or waits for something unavailable.
@@ -9,11 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::all;
 use lamma_planner::Literal;
+use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::parts::condition_of;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::{AgentId, Tick};
 use lamma_rolling::RollingPlan;
 
+use super::late_loads::LateLoads;
 use crate::api::{Objective, Submission};
 use crate::lifecycle::goals::has_open_work;
 use crate::missions::{Chore, Mission, Missions, Setback};
@@ -29,6 +31,7 @@ pub(crate) struct SetDowns {
     /// By robot: when setting down its load may next be tried. A place may be found later, and a chore may come to
     /// nothing.
     setbacks: BTreeMap<AgentId, Setback>,
+    late: LateLoads,
     looked_at: Tick,
     /// The missions' revision at `looked_at`.
     revision: u64,
@@ -42,6 +45,7 @@ impl SetDowns {
             return;
         }
         self.looked_at = core.now();
+        self.late.look(core, vocabulary, missions);
         let halted = halted_loads(core, vocabulary, missions);
         let before = std::mem::replace(&mut self.halted, halted);
         self.setbacks.retain(|agent, _| self.halted.get(agent) == before.get(agent));
@@ -53,6 +57,11 @@ impl SetDowns {
             }
         }
         self.revision = missions.revision();
+    }
+
+    /// What keeps planners from giving up a load that is not too late.
+    pub fn bans(&self) -> &[Ban] {
+        self.late.bans()
     }
 
     fn due<'a>(&'a self, core: &'a ServiceView, missions: &'a Missions) -> impl Iterator<Item = &'a Load> {
@@ -72,10 +81,13 @@ impl SetDowns {
             let setback = Setback::after(self.setbacks.get(&carrier), String::new(), core.now());
             self.setbacks.insert(carrier, setback);
             let Some(semantics) = core.semantics() else { return };
-            let Some(facts) = plan.resting_place(semantics, carrier.index(), &fact, &object) else {
+            let goal = if self.late.contains(&object) {
+                condition_of(&Literal { atom: fact, holds: false })
+            } else if let Some(facts) = plan.resting_place(semantics, carrier.index(), &fact, &object) {
+                all(facts.into_iter().map(|atom| condition_of(&Literal { atom, holds: true })))
+            } else {
                 continue;
             };
-            let goal = all(facts.into_iter().map(|atom| condition_of(&Literal { atom, holds: true })));
             for key in Vec::from_iter(missions.naming(&object).map(|mission| mission.key)) {
                 missions.edit(key, |mission| mission.has_set_down = true);
             }

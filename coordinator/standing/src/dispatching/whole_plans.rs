@@ -12,6 +12,7 @@ use lamma_planner::GroundCondition;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::operations::conjuncts;
 use lamma_planning::plan::team_plan::TimedStep;
+use lamma_protocol::message::Step;
 use lamma_rolling::{Committed, Misfit, Ordering, Outage, Thrift, WholePlan};
 
 use super::Dispatching;
@@ -24,13 +25,29 @@ use crate::missions::escalation::Approach;
 use crate::missions::retry::AfterDrainingPlan;
 use crate::missions::{Chore, Event, Key, Mission, Missions};
 
+/// Whether the robots have to take these steps in the order of their times. A simulated robot passes a wait or a long step
+/// at once, and would take the clock past timed literals that the others' earlier steps have yet to beat.
+fn needs_common_clock(core: &ServiceView, steps: &[(usize, Step)]) -> bool {
+    if core.view().status().has_executors || steps.iter().all(|(member, _)| *member == steps[0].0) {
+        return false;
+    }
+    let slots = steps.iter().filter_map(|(_, step)| step.slot);
+    let end = slots.map(|slot| (slot.start + slot.duration).units()).fold(0.0, f64::max);
+    let now = core.logical_time();
+    let mut literals = core.semantics().into_iter().flat_map(|semantics| &semantics.timing.literals);
+    literals.any(|literal| now < literal.time && literal.time <= end)
+}
+
 fn whole_plan(cx: &Context, mission: &Mission) -> Option<WholePlan> {
     let core = &cx.core;
     let acts = mission.planned_acts()?;
     let prepared = mission.prepared()?;
     let (plan, is_search) = (&prepared.plan, prepared.is_search());
     let step = |it: &&TimedStep| (it.member, plan.steps[it.member][it.index.index()].clone());
-    let steps = mission.planned_steps()?.iter().map(step).collect();
+    let mut steps = Vec::from_iter(mission.planned_steps()?.iter().map(step));
+    if needs_common_clock(core, &steps) {
+        steps.iter_mut().flat_map(|(_, step)| &mut step.slot).for_each(|slot| slot.flexible = false);
+    }
     let team = core.team();
     // A part of the goal that may be about any of several robots keeps none of them.
     let only_member = |part: &GroundCondition| {

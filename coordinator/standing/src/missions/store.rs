@@ -215,6 +215,11 @@ impl Missions {
         self.revision
     }
 
+    /// The key that the next submitted mission will get.
+    pub fn next_key(&self) -> Key {
+        self.next
+    }
+
     pub(crate) fn is_paused(&self) -> bool {
         self.is_paused
     }

@@ -102,7 +102,13 @@ fn rules(world: &lamma_world::World) -> Rules {
     let idle = idle(&world.settings)
         .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
     let drain_factor = lamma_world::drain_factor(&world.settings);
-    Rules { time_unit: time_unit(&world.settings), drain_factor, idle, ..Rules::default() }
+    Rules {
+        time_unit: time_unit(&world.settings),
+        drain_factor,
+        idle,
+        final_places: world.final_places.0.clone(),
+        ..Rules::default()
+    }
 }
 
 /// The team's models, which share the event log and the account of tokens.

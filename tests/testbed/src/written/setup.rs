@@ -167,6 +167,7 @@ impl Setup {
             core = core.with_constraints(world.constraints.clone());
             rules.time_unit = time_unit(&world.settings);
             rules.drain_factor = drain_factor(&world.settings);
+            rules.final_places.clone_from(&world.final_places.0);
             rules.idle = idle(&world.settings)
                 .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
         }
