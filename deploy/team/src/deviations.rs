@@ -9,7 +9,7 @@ use crate::fault::grammar::{Blow, Fault, Whom};
 use crate::inject::clock::Clock;
 use crate::inject::evidence::{gather, name_of};
 use crate::inject::run_log::RunLog;
-use crate::inject::stage::restarts;
+use crate::inject::stage::outage_victims;
 use crate::record::ProcessRecord;
 use crate::run::spec::RunSpec;
 use crate::run::{account, storage};
@@ -57,7 +57,7 @@ impl ExpectedLosses {
         let mut expected = Self::default();
         // The faults were checked before the run began.
         let faults = spec.faults().unwrap_or_default();
-        for (_, node) in restarts(spec) {
+        for (_, node) in outage_victims(spec) {
             expected.victims.push(process_name(&name_of(spec, &node.to_string())).into());
         }
         if faults.is_empty() {

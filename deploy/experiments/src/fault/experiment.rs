@@ -14,6 +14,7 @@ use lamma_machine::machine::Recovery;
 use lamma_planning::mission::result::{Deviation, DeviationCode};
 use lamma_protocol::counted;
 use lamma_team::error::Failure;
+use lamma_team::fault::Robots;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
 use lamma_team::fault::sweep::{Course, never};
 use lamma_team::inject::Arrivals;
@@ -178,12 +179,13 @@ impl Plan {
                 eprintln!("warning: `{}` does not apply to any of the tasks", arm.join(" + "));
             }
             for (subject, lines) in subjects {
-                let team = Course::unknown(subject.spec.source.robot_names());
+                let team = Robots::of(&subject.spec.source);
+                let course = Course::unknown(subject.spec.source.robot_names());
                 let mut inject = Vec::new();
                 for line in lines {
                     // The caller has split lists of values into separate arms (`sweep::lists`). What `each` and `every`
                     // expand to differs only in valid robots and steps, so checking the first fault is enough.
-                    let runs = team.faults(line, 0, &[]).map_err(Failure::bad_input)?;
+                    let runs = course.faults(line, &team, 0, &[]).map_err(Failure::bad_input)?;
                     inject.extend(runs.into_iter().take(1).flatten());
                 }
                 let spec = RunSpec { inject, ..subject.spec.clone() };
@@ -253,6 +255,7 @@ impl Plan {
     /// Expands the arms into cases, using the steps of the clean runs.
     pub fn cases(&self, pairs: &[Pair]) -> Result<Vec<Case>, Failure> {
         let worlds = self.worlds(pairs)?;
+        let teams = Vec::from_iter(self.subjects.iter().map(|subject| Robots::of(&subject.spec.source)));
         let mut cases = Vec::new();
         for (arm, lines) in self.arms.iter().enumerate() {
             for (index, pair) in pairs.iter().enumerate() {
@@ -263,8 +266,10 @@ impl Plan {
                 let mut together: Vec<Vec<Fault>> = vec![Vec::new()];
                 for line in lines {
                     for earlier in std::mem::take(&mut together) {
-                        let choices =
-                            twin.course.faults(line, pair.seed, &earlier).map_err(Failure::bad_input)?;
+                        let choices = twin
+                            .course
+                            .faults(line, &teams[pair.subject], pair.seed, &earlier)
+                            .map_err(Failure::bad_input)?;
                         together.extend(choices.into_iter().map(|choice| [earlier.clone(), choice].concat()));
                         within_limit((cases.len() + together.len()) * self.policies.len())?;
                     }

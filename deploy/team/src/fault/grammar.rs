@@ -150,7 +150,7 @@ pub(super) const NONSENSE: [(&str, Nonsense); 3] =
     [("timeout", Nonsense::Timeout), ("nonsense", Nonsense::Garbage), ("wrong-name", Nonsense::WrongName)];
 
 impl Fault {
-    /// The robot that it names.
+    /// The robot that it names. An [ongoing](Self::is_ongoing) fault may name a kind instead.
     pub fn robot(&self) -> Option<&str> {
         match self {
             Fault::World(robot, ..)

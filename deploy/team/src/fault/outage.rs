@@ -4,6 +4,7 @@ use lamma_bus::faulty::Moment;
 use lamma_domains::seed::Seed;
 use lamma_protocol::OutageCause;
 
+use super::robots::Robots;
 use super::target::Target;
 
 /// The longest outage and the longest detection delay, in logical time.
@@ -25,7 +26,7 @@ pub struct Outage {
 /// Whom an outage silences.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Members {
-    /// One robot, or a share of them.
+    /// One robot, a kind, or a share of them.
     Robots(Target),
     /// The coordinator.
     Coordinator,
@@ -46,15 +47,15 @@ pub enum Onset {
 
 impl Outage {
     /// The silent robots.
-    pub fn robots<'a>(&self, team: &[&'a str], seed: u64) -> Vec<&'a str> {
+    pub fn robots<'a>(&self, team: &Robots<'a>, seed: u64) -> Vec<&'a str> {
         match &self.members {
             Members::Robots(target) => target.robots(team, Seed::new(seed, &[self.cause.name()])),
             Members::Coordinator => Vec::new(),
-            Members::All => team.to_vec(),
+            Members::All => team.names().to_vec(),
         }
     }
 
-    /// The member that it names, which may also be the equipment.
+    /// The member or the kind that it names. The member may also be the equipment.
     pub fn robot(&self) -> Option<&str> {
         if let Members::Robots(Target::Robot(name)) = &self.members { Some(name) } else { None }
     }

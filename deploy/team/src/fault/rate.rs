@@ -4,6 +4,7 @@ use std::fmt;
 
 use lamma_domains::seed::Seed;
 
+use super::robots::Robots;
 use super::target::Target;
 
 /// Steps fail for as long as the run lasts.
@@ -17,7 +18,7 @@ pub struct FailureRate {
 
 impl FailureRate {
     /// The robots whose steps fail.
-    pub fn robots<'a>(&self, team: &[&'a str], seed: u64) -> Vec<&'a str> {
+    pub fn robots<'a>(&self, team: &Robots<'a>, seed: u64) -> Vec<&'a str> {
         self.target.robots(team, Seed::new(seed, &["fail"]))
     }
 }

@@ -56,7 +56,7 @@ fn single(text: &str) -> Result<Vec<Word>, Wrong> {
 
 /// Whether a fault is written with `at rate`. Its `each` then means all robots in one run.
 pub fn has_rate(text: &str) -> bool {
-    text.split_whitespace().skip(2).take(2).eq(["at", "rate"])
+    Vec::from_iter(text.split_whitespace()).windows(2).any(|pair| pair == ["at", "rate"])
 }
 
 /// The share of `kill 25% …`.

@@ -4,6 +4,7 @@ use std::fmt;
 
 use lamma_domains::seed::Seed;
 
+use super::robots::Robots;
 use super::target::Target;
 
 /// Steps take longer than planned.
@@ -31,7 +32,7 @@ impl Slowdown {
     }
 
     /// The slow robots.
-    pub fn robots<'a>(&self, team: &[&'a str], seed: u64) -> Vec<&'a str> {
+    pub fn robots<'a>(&self, team: &Robots<'a>, seed: u64) -> Vec<&'a str> {
         self.target.robots(team, Seed::new(seed, &["slow"]))
     }
 }

@@ -1,4 +1,4 @@
-//! From one line to many faults: lists, `each` robot, `every` step, and what the seed draws (`any`, `random`).
+//! From one line to many faults: lists, `each` robot, `every` step, kinds, and what the seed draws (`any`, `random`).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::grammar::{Fault, Point, Trigger};
 use super::reading::{has_rate, killed_share, parse};
+use super::robots::Robots;
 use super::target::Target;
 use super::words::{Word, Wrong, words};
 
@@ -21,6 +22,9 @@ const TEAM: &str = "the team";
 
 /// Words that expand, and so cannot name a robot.
 const RESERVED: [&str; 4] = ["each", "any", "every", "random"];
+
+/// The words that can follow a fault's target. Any other word after `any` or `each` is a kind.
+const CLAUSES: [&str; 7] = ["at", "before", "during", "after", "in", "for", "back"];
 
 /// How a task goes when nothing happens: what faults can be tied to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,30 +41,20 @@ impl Course {
         Course { steps: team.into_iter().map(|name| (name.to_string(), 0)).collect(), ..Course::default() }
     }
 
-    /// All that a line stands for, in its order. Each item has the faults of one run: several for a killed share. `any`
-    /// avoids the robots named by `earlier` faults of the same run.
-    pub fn faults(&self, text: &str, seed: u64, earlier: &[Fault]) -> Result<Vec<Vec<Fault>>, Wrong> {
+    /// All that a line stands for, in its order. Each item has the faults of one run: several for a killed share, and
+    /// for a kind that is struck once. `any` avoids the robots named by `earlier` faults of the same run.
+    pub fn faults(
+        &self,
+        text: &str,
+        team: &Robots<'_>,
+        seed: u64,
+        earlier: &[Fault],
+    ) -> Result<Vec<Vec<Fault>>, Wrong> {
         let taken: Vec<&str> = earlier.iter().filter_map(Fault::robot).collect();
-        expand(text, self, seed, &taken)?
+        expand(text, self, team, seed, &taken)?
             .iter()
-            .map(|line| self.together(text, line, seed, earlier))
+            .map(|line| together(text, line, team, seed, earlier))
             .collect()
-    }
-
-    fn together(&self, text: &str, line: &[Word], seed: u64, earlier: &[Fault]) -> Result<Vec<Fault>, Wrong> {
-        let as_written = parse(text, line)?;
-        let Some(share) = killed_share(text, line)? else { return Ok(vec![as_written]) };
-        let team = Vec::from_iter(self.steps.iter().map(|(name, _)| name.as_str()));
-        let kill = |robot: &str| {
-            let mut line = line.to_vec();
-            line[1].choices = vec![robot.into()];
-            parse(text, &line)
-        };
-        let drawn = |share: f64| Target::Share(share).robots(&team, Seed::new(seed, &["kill"]));
-        let losses = earlier.iter().filter(|it| it.loses_a_robot());
-        let lost = BTreeSet::from_iter(losses.filter_map(Fault::robot));
-        let left = drawn(1.0).into_iter().filter(|robot| !lost.contains(robot));
-        left.take(drawn(share).len()).map(kill).collect()
     }
 
     /// Whether the steps are known.
@@ -75,8 +69,77 @@ impl Course {
     }
 }
 
+/// The faults of one run that a line without open words stands for.
+fn together(
+    text: &str,
+    line: &[Word],
+    team: &Robots<'_>,
+    seed: u64,
+    earlier: &[Fault],
+) -> Result<Vec<Fault>, Wrong> {
+    let as_written = parse(text, line)?;
+    let losses = earlier.iter().filter(|it| it.loses_a_robot());
+    let lost = BTreeSet::from_iter(losses.filter_map(Fault::robot));
+    let (mut robots, count) = if let Some(share) = killed_share(text, line)? {
+        let drawn = |share: f64| Target::Share(share).robots(team, Seed::new(seed, &["kill"]));
+        (drawn(1.0), drawn(share).len())
+    } else if !as_written.is_ongoing()
+        && let Some(all) = as_written.robot().and_then(|word| team.of_plural(word))
+    {
+        (all.to_vec(), all.len())
+    } else {
+        return Ok(vec![as_written]);
+    };
+    // A robot dies only once.
+    if as_written.loses_a_robot() || as_written.is_ongoing() {
+        robots.retain(|robot| !lost.contains(robot));
+    }
+    let (mut line, at) = (line.to_vec(), target_position(line));
+    let mut faults = Vec::new();
+    for robot in robots.into_iter().take(count) {
+        line[at].choices = vec![robot.into()];
+        faults.push(parse(text, &line)?);
+    }
+    Ok(faults)
+}
+
+/// Where a line says whom it befalls: after its first word, or after the `of` of a fault of messages.
+fn target_position(line: &[Word]) -> usize {
+    let is_own_of =
+        |at: &usize| line[at - 1].text() == "of" && !matches!(line[at - 2].text(), "bursts" | "holder");
+    let has_amount =
+        matches!(line.first().map(Word::text), Some("loss" | "delay" | "duplicate" | "reorder" | "corrupt"));
+    (2..line.len()).find(is_own_of).filter(|_| has_amount).unwrap_or(1)
+}
+
+/// Where the kind of `any medic` or `each medic` stands.
+fn kind_position(line: &[Word]) -> Option<usize> {
+    let at = target_position(line);
+    // `unable` has its skill between the target and the moment.
+    let skills = usize::from(line.first()?.text() == "unable");
+    let following = line.get(at + 1..at + 2 + skills)?;
+    let has_kind = following.iter().all(|word| !CLAUSES.contains(&word.text()));
+    (matches!(line[at].text(), "any" | "each") && has_kind).then_some(at + 1)
+}
+
+/// Faults like those that a line stands for in any team. None for a wrong line.
+pub fn samples(text: &str) -> Vec<Fault> {
+    let (line, mut text) = (words(text).unwrap_or_default(), text.to_string());
+    if let Some(at) = kind_position(&line) {
+        text.replace_range(line[at].place.clone(), "");
+    }
+    let team = ["robot"];
+    Course::unknown(team).faults(&text, &Robots::named(&team), 0, &[]).unwrap_or_default().concat()
+}
+
 /// The words of each fault that a line stands for.
-fn expand(text: &str, course: &Course, seed: u64, taken: &[&str]) -> Result<Vec<Vec<Word>>, Wrong> {
+fn expand(
+    text: &str,
+    course: &Course,
+    team: &Robots<'_>,
+    seed: u64,
+    taken: &[&str],
+) -> Result<Vec<Vec<Word>>, Wrong> {
     if let Some((name, _)) = course.steps.iter().find(|(name, _)| RESERVED.contains(&name.as_str())) {
         let what = format!("the robot name `{name}` is a keyword in fault descriptions: rename the robot");
         return Err(Wrong { text: text.into(), place: 0..text.len(), what });
@@ -88,7 +151,7 @@ fn expand(text: &str, course: &Course, seed: u64, taken: &[&str]) -> Result<Vec<
     let drawn_for = if killed_share(text, &open[0])?.is_some() { "kill a share" } else { text };
     let mut random = Seed::new(seed, &[&["fault", drawn_for], taken].concat());
     while let Some(line) = open.pop() {
-        match widen(text, &line, course, taken, &mut random)? {
+        match widen(text, &line, course, team, taken, &mut random)? {
             // The first of a list comes first.
             Some(lines) => open.extend(lines.into_iter().rev()),
             None => faults.push(line),
@@ -127,6 +190,7 @@ fn widen(
     text: &str,
     line: &[Word],
     course: &Course,
+    team: &Robots<'_>,
     taken: &[&str],
     random: &mut Seed,
 ) -> Result<Option<Vec<Vec<Word>>>, Wrong> {
@@ -141,6 +205,24 @@ fn widen(
     if let Some(at) = line.iter().position(|word| word.choices.len() > 1) {
         return Ok(Some(with(at, line[at].choices.clone())));
     }
+    let kind = kind_position(line).map(|at| {
+        let wrong = |what| Wrong { text: text.into(), place: line[at].place.clone(), what };
+        team.of_kind(line[at].text()).map(|robots| (at, robots)).map_err(wrong)
+    });
+    let kind = kind.transpose()?;
+    // The robot or the plural takes the place of both words.
+    let naming = |at: usize, names: Vec<String>| {
+        let mut lines = with(at, names);
+        if let Some((kind_at, _)) = kind {
+            for line in &mut lines {
+                line.remove(kind_at);
+            }
+        }
+        lines
+    };
+    if let Some((at, _)) = kind.filter(|(at, _)| line[at - 1].text() == "each" && has_rate(text)) {
+        return Ok(Some(naming(at - 1, vec![team.plural_of(line[at].text())])));
+    }
     // Who comes before when: the steps are theirs.
     if let Some(at) =
         line.iter().position(|word| word.text() == "any" || word.text() == "each" && !has_rate(text))
@@ -153,8 +235,12 @@ fn widen(
             fixed.and_then(|pair| pair[1].text().parse::<u64>().ok()).unwrap_or(u64::from(steps_matter));
         let fits = course.steps.iter().filter(|(_, steps)| !course.is_known() || *steps >= least);
         let mut names: Vec<String> = fits.map(|(name, _)| name.clone()).collect();
+        if let Some((_, robots)) = kind {
+            names.retain(|name| robots.contains(&name.as_str()));
+        }
         if names.is_empty() {
-            let what = format!("no robot executes {least} or more steps in the fault-free run");
+            let who = kind.map_or("robot", |(at, _)| line[at].text());
+            let what = format!("no {who} executes {least} or more steps in the fault-free run");
             return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
         }
         if line[at].text() == "any" {
@@ -165,7 +251,7 @@ fn widen(
             prefer(&mut names, works);
             names = vec![names.swap_remove(random.below(names.len()))];
         }
-        return Ok(Some(with(at, names)));
+        return Ok(Some(naming(at, names)));
     }
     let Some(at) = line.iter().position(|word| matches!(word.text(), "every" | "random")) else {
         return Ok(None);
@@ -174,15 +260,27 @@ fn widen(
     let one = parse(text, &with(at, vec!["1".into()])[0])?;
     let robot = one.robot().filter(|name| !name.ends_with('%'));
     let who = robot.unwrap_or(TEAM);
-    let steps = if course.is_known() { course.of(who) } else { EARLY };
+    let several = robot.and_then(|word| team.of_plural(word));
+    let steps = match several {
+        _ if !course.is_known() => EARLY,
+        // A step that each of them takes, apart from the idle ones.
+        Some(robots) => robots.iter().map(|it| course.of(it)).filter(|steps| *steps > 0).min().unwrap_or(0),
+        None => course.of(who),
+    };
     if steps == 0 {
         let what = format!("{who} executes no steps in the fault-free run");
         return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
     }
     let mut moments = match course.starts.get(who) {
         Some(starts) if one.time().is_some() => starts.clone(),
-        None if one.time().is_some() && robot.is_none() && course.is_known() => {
-            Vec::from_iter(course.starts.values().flatten().copied().collect::<BTreeSet<u64>>())
+        None if one.time().is_some() && (robot.is_none() || several.is_some()) && course.is_known() => {
+            let mut times = BTreeSet::new();
+            for (name, starts) in &course.starts {
+                if several.is_none_or(|robots| robots.contains(&name.as_str())) {
+                    times.extend(starts.iter().copied());
+                }
+            }
+            Vec::from_iter(times)
         }
         _ => (1..=steps).collect(),
     };

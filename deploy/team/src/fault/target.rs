@@ -1,13 +1,15 @@
-//! One robot, or a share of the team that the seed draws.
+//! One robot, all of a kind, or a share of the team that the seed draws.
 
 use std::fmt;
 
 use lamma_domains::seed::Seed;
 
+use super::robots::Robots;
+
 /// The robots that a fault hits.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Target {
-    /// One, by name.
+    /// One by its name, or all of a kind by its plural.
     Robot(String),
     /// This share of the team.
     Share(f64),
@@ -15,13 +17,14 @@ pub enum Target {
 
 impl Target {
     /// With one seed, a larger share includes the robots of a smaller one, so that rows can be compared.
-    pub(super) fn robots<'a>(&self, team: &[&'a str], mut random: Seed) -> Vec<&'a str> {
-        let mut left = team.to_vec();
+    pub(super) fn robots<'a>(&self, team: &Robots<'a>, mut random: Seed) -> Vec<&'a str> {
+        let mut left = team.names().to_vec();
         match self {
+            Target::Robot(word) if let Some(robots) = team.of_plural(word) => robots.to_vec(),
             Target::Robot(name) => left.into_iter().filter(|known| known == name).collect(),
             Target::Share(share) => {
-                let count = ((share * team.len() as f64).round() as usize).max(usize::from(*share > 0.0));
-                (0..count.min(team.len())).map(|_| left.swap_remove(random.below(left.len()))).collect()
+                let count = ((share * left.len() as f64).round() as usize).max(usize::from(*share > 0.0));
+                (0..count.min(left.len())).map(|_| left.swap_remove(random.below(left.len()))).collect()
             }
         }
     }

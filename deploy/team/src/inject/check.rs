@@ -8,10 +8,10 @@ use super::clock::delays_step_kill;
 use super::stage::restarts;
 use super::{arrivals, disturbance};
 use crate::error::Failure;
-use crate::fault::LONGEST_OUTAGE;
 use crate::fault::bus_faults::misleading;
 use crate::fault::grammar::{Blow, Fault, Mishap, Point, Weather, Whom};
 use crate::fault::words::Wrong;
+use crate::fault::{LONGEST_OUTAGE, Robots};
 use crate::run::given_plan;
 use crate::run::spec::RunSpec;
 use crate::run::world::{World, WorldSource};
@@ -32,7 +32,7 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         eprintln!("warning: {warning}");
     }
     let faults = spec.injected();
-    let place = Place { team: spec.source.names(), world };
+    let place = Place { team: spec.source.names(), robots: Robots::of(&spec.source), world };
     check_outages(spec)?;
     let (faults, ongoing) = faults.split_at(faults.partition_point(|fault| !fault.is_ongoing()));
     let mut timed = faults.iter().find(|fault| fault.time().is_some()).map(ToString::to_string);
@@ -45,7 +45,7 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
     }
     for fault in ongoing {
         let text = fault.to_string();
-        if let Some(name) = fault.robot() {
+        if let Some(name) = fault.robot().filter(|word| place.robots.of_plural(word).is_none()) {
             place.robot(&text, name).map_err(Failure::bad_input)?;
         }
         if matches!(fault, Fault::Slowdown(_)) && !spec.executors.is_empty() {
@@ -131,6 +131,7 @@ fn check_outages(spec: &RunSpec) -> Result<(), Failure> {
 /// What there is to be hit.
 struct Place<'a> {
     team: Vec<&'a str>,
+    robots: Robots<'a>,
     world: &'a World,
 }
 
@@ -162,12 +163,7 @@ impl Place<'_> {
         if self.team.contains(&name) {
             return Ok(());
         }
-        let hint = nearest::hint(name, self.team.iter().copied());
-        Err(at(
-            text,
-            name,
-            format!("the team has no member named `{name}`; its members are {}{hint}", self.team.join(", ")),
-        ))
+        Err(at(text, name, self.robots.unknown(name, &self.team)))
     }
 
     fn thing(&self, text: &str, name: &str) -> Result<(), Wrong> {

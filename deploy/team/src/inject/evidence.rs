@@ -12,7 +12,7 @@ use super::disturbance::action_name;
 use super::run_log::RunLog;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Mishap, Moment, Point, Trigger};
-use crate::fault::{FailureRate, Onset, Outage, Slowdown};
+use crate::fault::{FailureRate, Onset, Outage, Robots, Slowdown};
 use crate::record::Chronicle;
 use crate::run::spec::RunSpec;
 
@@ -176,7 +176,7 @@ fn silenced(story: &RunLog, id: u32, outage: &Outage) -> Evidence {
 
 /// A rate has landed with the first failure of its robots that no other fault has `used`.
 fn failed(spec: &RunSpec, story: &RunLog, used: &BTreeSet<usize>, failures: &FailureRate) -> Evidence {
-    let robots = BTreeSet::from_iter(failures.robots(&spec.source.robot_names(), spec.seed));
+    let robots = BTreeSet::from_iter(failures.robots(&Robots::of(&spec.source), spec.seed));
     let times =
         Vec::from_iter(story.lines.iter().enumerate().filter_map(|(index, line)| match &line.entry {
             Entry::Happened { event: Happened { what, before: Some(robot), .. }, .. }
@@ -197,7 +197,7 @@ fn failed(spec: &RunSpec, story: &RunLog, used: &BTreeSet<usize>, failures: &Fai
 
 /// A slowdown has landed if one of its robots began a step while it lasted. It has no moment to recover from.
 fn slowed(spec: &RunSpec, story: &RunLog, slowdown: &Slowdown) -> Evidence {
-    let robots = slowdown.robots(&spec.source.robot_names(), spec.seed);
+    let robots = slowdown.robots(&Robots::of(&spec.source), spec.seed);
     let mut steps = BTreeSet::new();
     for line in &story.lines {
         let (Entry::Applied(step) | Entry::Begun { step, .. }) = &line.entry else { continue };

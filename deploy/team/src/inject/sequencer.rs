@@ -19,7 +19,7 @@ use super::{arrivals, disturbance, schedule};
 use crate::error::Failure;
 use crate::fault::grammar::{Fault, Mishap, Moment, Point, Trigger, Whom};
 use crate::fault::rate::PoissonProcess;
-use crate::fault::{self, Onset};
+use crate::fault::{self, Onset, Robots};
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 
@@ -49,7 +49,7 @@ pub(crate) fn configure(
     config: &mut WorldConfig,
 ) -> Result<TimedFaults, Failure> {
     let mut happenings = BTreeMap::from_iter(disturbance::compile(spec, world, &mut config.domain)?);
-    let (mut timed, team) = (TimedFaults::default(), spec.source.robot_names());
+    let (mut timed, team) = (TimedFaults::default(), Robots::of(&spec.source));
     // Each draws by its place among the faults of its kind.
     let (mut outages, mut rates) = (0, 0);
     for (id, fault) in clock.numbered() {
@@ -132,7 +132,7 @@ fn triggers(spec: &RunSpec, fault: &Fault) -> Vec<StepTrigger> {
 }
 
 fn add_outages(timed: &mut TimedFaults, spec: &RunSpec, fault: u32, written: &fault::Outage, place: usize) {
-    let mut silent = BTreeSet::from_iter(written.robots(&spec.source.robot_names(), spec.seed));
+    let mut silent = BTreeSet::from_iter(written.robots(&Robots::of(&spec.source), spec.seed));
     silent.extend(written.robot());
     let robots = spec.agents().filter(|(_, name)| silent.contains(name));
     let coordinator = written.hits_coordinator().then_some((Node::Coordinator, "coordinator"));
@@ -145,7 +145,9 @@ fn add_outages(timed: &mut TimedFaults, spec: &RunSpec, fault: u32, written: &fa
                 let random = Seed::new(spec.seed, &["outages", name, &place.to_string()]);
                 // Whole thousandths, like the other times of a plan.
                 let starts = PoissonProcess::new(rate, random).map(|time| (time * 1e3).ceil() / 1e3);
-                timed.add_outages(outage, Box::new(starts));
+                // An outage without an end happens only once.
+                let most = if written.length.is_some() { usize::MAX } else { 1 };
+                timed.add_outages(outage, Box::new(starts.take(most)));
             }
             (Onset::Step(moment, step), Node::Robot(agent)) => {
                 timed.add_outage_at_step(outage, trigger(agent, moment, step));

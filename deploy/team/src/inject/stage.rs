@@ -18,6 +18,7 @@ use super::schedule::ScheduleTap;
 use super::sequencer::{kill_mark, own_kill_mark};
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
+use crate::fault::{Onset, Outage, Robots};
 use crate::run::spec::RunSpec;
 
 /// Actions after which a robot holds the thing they are done to, and those after which it does not.
@@ -44,8 +45,12 @@ pub(crate) fn staged<B: Bus>(
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
     let mut traps = traps(spec, faults, bus.node());
-    // Any robot may turn out to be the holder of a thing.
-    let holders = if traps.iter().any(|trap| trap.holding.is_some()) { spec.agents().count() } else { 0 };
+    // Any robot may turn out to be the holder of a thing, or die at a rate.
+    let is_death_rate = |fault: &Fault| {
+        matches!(fault, Fault::Outage(Outage { cause: OutageCause::Kill, onset: Onset::Rate(_), .. }))
+    };
+    let may_hit_any = traps.iter().any(|trap| trap.holding.is_some()) || faults.iter().any(is_death_rate);
+    let candidates = if may_hit_any { spec.agents().count() } else { 0 };
     let is_sequenced = |fault: &Fault| fault.time().is_some() || clock.strikes_at_step(fault);
     let marked =
         |id| Trap { id, harm: Harm::Kill, when: When::Phase(own_kill_mark(id, bus.node())), holding: None };
@@ -56,9 +61,9 @@ pub(crate) fn staged<B: Bus>(
         }
     }
     // A thread cannot be restarted, and its outage is the same without that.
-    let restarts =
-        restarts(spec).into_iter().filter(|(_, node)| *node == bus.node() && life == Life::Process);
-    traps.extend(restarts.map(|(id, _)| marked(id)));
+    let own_kills =
+        outage_victims(spec).into_iter().filter(|(_, node)| *node == bus.node() && life == Life::Process);
+    traps.extend(own_kills.map(|(id, _)| marked(id)));
     // The coordinator's endpoint also tells the others of phases and schedules.
     let has_bad_links = faults.iter().any(|fault| matches!(fault, Fault::Link(..)));
     if traps.is_empty() && !has_bad_links && bus.node() != Node::Coordinator {
@@ -69,7 +74,7 @@ pub(crate) fn staged<B: Bus>(
     let victims =
         faults.iter().filter(|fault| matches!(fault, Fault::Process(..)) && is_sequenced(fault)).count();
     let look_every = if traps.iter().all(is_timed) {
-        (LOOK_PER_VICTIM * victims.max(holders) as u32).min(LONGEST_LOOK)
+        (LOOK_PER_VICTIM * victims.max(candidates) as u32).min(LONGEST_LOOK)
     } else {
         Duration::ZERO
     };
@@ -108,14 +113,22 @@ pub fn comebacks(spec: &RunSpec) -> Vec<(Node, Duration)> {
     back
 }
 
-/// The processes that are killed at the start of an outage and restarted at once, each with the number of that fault.
+/// Those of the [victims](outage_victims) that are restarted at once, since their outage has an end.
 pub(crate) fn restarts(spec: &RunSpec) -> Vec<(u32, Node)> {
+    let (faults, mut victims) = (spec.injected(), outage_victims(spec));
+    victims
+        .retain(|(id, _)| matches!(faults[*id as usize - 1], Fault::Outage(Outage { length: Some(_), .. })));
+    victims
+}
+
+/// The processes that an outage may kill, each with the number of that fault.
+pub(crate) fn outage_victims(spec: &RunSpec) -> Vec<(u32, Node)> {
     let mut all = Vec::new();
     for (id, fault) in (1..).zip(spec.injected()) {
         if let Fault::Outage(outage) = fault
             && outage.cause == OutageCause::Kill
         {
-            let names = outage.robots(&spec.source.robot_names(), spec.seed);
+            let names = outage.robots(&Robots::of(&spec.source), spec.seed);
             let robots =
                 spec.agents().filter(|(_, name)| names.contains(name) || outage.robot() == Some(name));
             let nodes = robots

@@ -8,7 +8,7 @@ use lamma_protocol::Node;
 
 use crate::error::Failure;
 use crate::fault::grammar::{Fault, Whom};
-use crate::inject::stage::restarts;
+use crate::inject::stage::outage_victims;
 use crate::run::spec::RunSpec;
 
 /// `--workers auto` starts no more workers than this, since each one reads every version of the world state.
@@ -42,7 +42,7 @@ fn targets(spec: &RunSpec) -> Result<Option<Vec<u16>>, Failure> {
             _ => {}
         }
     }
-    for (_, node) in restarts(spec) {
+    for (_, node) in outage_victims(spec) {
         if let Node::Robot(agent) = node {
             slots.push(agent.0);
         }

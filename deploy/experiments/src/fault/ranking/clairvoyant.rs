@@ -4,13 +4,14 @@
 //! there from time 0, no step fails, and robots that will be slow or lost are left out. In the other it uses all robots,
 //! and repairs as the faults come.
 
+use lamma_team::fault::Robots;
 use lamma_team::fault::grammar::{Blow, Fault, Point, Whom};
 
 use super::mark::Mark;
 use crate::fault::experiment::from_the_start;
 
 /// The faults of the run that avoids these.
-pub fn foreseen(faults: &[Fault], team: &[&str], seed: u64) -> Vec<Fault> {
+pub fn foreseen(faults: &[Fault], team: &Robots<'_>, seed: u64) -> Vec<Fault> {
     let left_out =
         |robot: &str| Fault::Process(Whom::Robot(robot.into()), Blow::Kill(None), Point::Time(0.0));
     let slow = faults.iter().flat_map(|fault| match fault {
@@ -47,7 +48,7 @@ mod tests {
             "slow r2 at time 9 by 2",
         ];
         let faults = faults.map(|fault| fault.parse().unwrap());
-        let known = foreseen(&faults, &["r1", "r2", "r3"], 0);
+        let known = foreseen(&faults, &Robots::named(&["r1", "r2", "r3"]), 0);
         assert_eq!(
             Vec::from_iter(known.iter().map(Fault::to_string)),
             ["kill r1 at time 0", "disturb r3 at time 0 set (not (open d1))", "kill r2 at time 0"]

@@ -7,6 +7,7 @@ use std::path::Path;
 
 use lamma_planning::mission::result::Deviation;
 use lamma_team::error::Failure;
+use lamma_team::fault::Robots;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
 use lamma_team::run::spec::RunSpec;
@@ -44,9 +45,10 @@ impl Contest {
     pub fn check(&self) -> Result<(), Failure> {
         self.plan.check()?;
         for subject in &self.plan.subjects {
-            let team = Course::unknown(subject.spec.source.robot_names());
+            let team = Robots::of(&subject.spec.source);
+            let course = Course::unknown(subject.spec.source.robot_names());
             for line in self.plan.arms.iter().filter_map(|arm| subject.lines(arm)).flatten() {
-                let choices = team.faults(line, 0, &[]).map_err(Failure::bad_input)?;
+                let choices = course.faults(line, &team, 0, &[]).map_err(Failure::bad_input)?;
                 if choices.iter().flatten().any(|choice| choice.time().is_none()) {
                     return Err(Failure::bad_input(format!(
                         "`{line}` would not strike every method alike: a ranking needs faults at logical times, such as \
@@ -123,7 +125,7 @@ impl Contest {
             }
             Ok::<_, Failure>(mark)
         };
-        let known = foreseen(faults, &subject.spec.source.robot_names(), pair.seed);
+        let known = foreseen(faults, &Robots::of(&subject.spec.source), pair.seed);
         let avoiding = reference(&subject.spec, "avoiding", &known)?;
         let repairing = reference(&subject.spec, "repairing", faults)?;
         // A deviation of the worse run may be why it is worse.

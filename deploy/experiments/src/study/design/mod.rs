@@ -16,7 +16,7 @@ use std::path::Path;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Blow, Fault, Weather};
-use lamma_team::fault::sweep::Course;
+use lamma_team::fault::sweep::samples;
 use lamma_team::inject::Arrivals;
 use lamma_team::text::plain;
 use serde::{Deserialize, Serialize};
@@ -379,9 +379,8 @@ impl Design {
 
     /// A draw of each line of faults. Neither the team nor the seed changes a fault's kind, or the kind of its moment.
     fn sample_faults(&self) -> impl Iterator<Item = Fault> {
-        let (course, lines) = (Course::unknown(["robot"]), self.faults().0.into_iter().flatten());
         // A wrong line is refused when the study is checked.
-        lines.flat_map(move |line| course.faults(&line, 0, &[]).unwrap_or_default().concat())
+        self.faults().0.into_iter().flatten().flat_map(|line| samples(&line))
     }
 
     /// Whether some of its runs kill a robot or change the world at a step.

@@ -13,6 +13,7 @@ use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_roles::Roles;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
+use lamma_team::fault::Robots;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::Arrivals;
@@ -73,7 +74,7 @@ impl Case {
             let has_random = wanted.faults.iter().flatten().any(|line| is_random(line));
             let (course, is_cut) = if has_random { estimate(spec)? } else { (None, false) };
             is_cut_short |= is_cut;
-            let team = spec.source.robot_names();
+            let team = Robots::of(&spec.source);
             let levels = wanted.faults.iter().map(|lines| draw(lines, &team, course.as_ref(), subject.seed));
             let written = |faults: Vec<Fault>| faults.into_iter().map(String::from).collect();
             levels.map(|faults| faults.map(written)).collect::<Result<Drawn, Failure>>()
@@ -127,15 +128,15 @@ fn count_places(world: &World) -> Option<usize> {
 /// Settles the robots and moments of faults that come together. Without an estimate, `random` is among the first six steps.
 pub fn draw(
     lines: &[String],
-    team: &[&str],
+    team: &Robots<'_>,
     estimate: Option<&Course>,
     seed: u64,
 ) -> Result<Vec<Fault>, Failure> {
-    let unknown = Course::unknown(team.iter().copied());
+    let unknown = Course::unknown(team.names().iter().copied());
     let mut drawn: Vec<Fault> = Vec::new();
     for line in lines {
         let course = estimate.filter(|_| is_random(line)).unwrap_or(&unknown);
-        let choices = course.faults(line, seed, &drawn).map_err(Failure::bad_input)?;
+        let choices = course.faults(line, team, seed, &drawn).map_err(Failure::bad_input)?;
         drawn.extend(choices.into_iter().take(1).flatten());
     }
     Ok(drawn)
@@ -189,7 +190,9 @@ mod tests {
         let (team, kill) = (["a", "b"], ["kill any at time random".to_string()]);
         let course = first_half(&team, 0.0..7.0, 10);
         let drawn = BTreeSet::from_iter(
-            (0..100).flat_map(|seed| draw(&kill, &team, Some(&course), seed).unwrap()).map(String::from),
+            (0..100)
+                .flat_map(|seed| draw(&kill, &Robots::named(&team), Some(&course), seed).unwrap())
+                .map(String::from),
         );
         let all = team.map(|robot| [1, 2, 3].map(|time| format!("kill {robot} at time {time}"))).concat();
         assert_eq!(Vec::from_iter(drawn), all);

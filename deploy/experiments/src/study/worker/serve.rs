@@ -9,6 +9,7 @@ use crate::result_log::fresh_run_folder;
 use lamma_bus::process::signal_self;
 use lamma_pddl::ast::Condition;
 use lamma_team::error::Failure;
+use lamma_team::fault::Robots;
 use lamma_team::inject::check::check;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
@@ -97,7 +98,7 @@ fn answer(order: Order, resolve: Resolve) -> Result<Value, Failure> {
 fn check_run(run: &RunOrder, resolve: Resolve) -> Result<(), Failure> {
     world::write(&run.subject)?;
     let (spec, bus) = run.subject.spec(&run.options, resolve)?;
-    let inject = draw(&run.faults, &spec.source.robot_names(), None, spec.seed)?;
+    let inject = draw(&run.faults, &Robots::of(&spec.source), None, spec.seed)?;
     let spec = RunSpec { inject, ..spec };
     if spec.workers.is_some() && bus != Transport::Iceoryx2 {
         return Err(Failure::bad_input("--workers needs --bus iceoryx2"));

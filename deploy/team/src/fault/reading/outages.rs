@@ -57,11 +57,9 @@ impl Reader<'_> {
         })?;
         let outage = Outage { cause, members, onset, length: length.map(|(_, length)| length) };
         match (onset, length) {
-            (Onset::Rate(_), _) if cause == OutageCause::Kill => Err(self.at(
-                0,
-                "only `pause`, `cut` and `fail` can occur at a rate: a pause costs the same as a restart",
-            )),
-            (Onset::Rate(_), None) => Err(self.here("outages at a rate need a length: add `for 5`")),
+            (Onset::Rate(_), None) if cause != OutageCause::Kill => {
+                Err(self.here("outages at a rate need a length: add `for 5`"))
+            }
             (Onset::Rate(rate), Some((word, length))) if rate * length > MOST_OVERLAP => Err(self.at(
                 word,
                 format!(
@@ -139,6 +137,8 @@ mod tests {
             "pause coordinator at rate 0.01 for 30",
             "kill coordinator at time 5 back 20",
             "kill r1 during 2 back 20",
+            "kill each at rate 0.01",
+            "kill medics at rate 0.01 back 20",
             "kill r1 at time 2.5",
             "disturb r1 at time 0.25 set (not (open d1))",
             "slow r1 at time 2.5 by 2 for 0.5",
@@ -158,7 +158,7 @@ mod tests {
             ("pause simulator at time 5 for 2", "simulator", "keeps the logical clock"),
             ("kill coordinator at time 5", "", "add `back 20`"),
             ("kill r1 at time 5 for 3", "for", "back 20"),
-            ("kill each at rate 0.1 back 3", "kill", "at a rate"),
+            ("kill coordinator at rate 0.1", "", "add `back 20`"),
             ("cut each at rate 0.1", "", "need a length"),
             ("cut each at rate 2 for 50", "50", "hardly ever end"),
             ("cut r1 for 5", "", "needs a start"),
