@@ -38,7 +38,7 @@ class Cases(Experimenting):
             write("s.toml", in_rooms(3, factor, "measures = ['makespan', 'wall_ms']", even=2, uneven=4))
             self.assertIn("4 of 6 runs duplicate a case", self.ok("study", "s.toml", f"--out={factor[:6]}"))
             cases = {pair["measure"]: pair["n"] for pair in rows(f"{factor[:6]}/pairs.csv")}
-            self.assertEqual(cases, {"completed": "1", "makespan": "1", "wall_ms": "3"})
+            self.assertEqual(cases, {"completed": "1", "wall_ms": "3"})
 
     def test_a_fault_experiment_counts_them_once_too(self):
         write_rooms()

@@ -258,8 +258,17 @@ class Fairness(Experimenting):
         write("s.toml", text)
         self.assertNotIn("stages", self.ok("study", "s.toml", "--out=equal"))
 
-    def test_lost_messages_do_not_hide_the_makespan_and_no_method_is_omitted(self):
+    def test_lost_messages_leave_the_makespan_to_the_other_settings_and_no_method_is_omitted(self):
         methods = "".join(f"{name} = []\n" for name in "abcde") + f"lazy = {LAZY_OPTIONS}"
-        answer = self.study(self.lazy_study("faults = 'loss 5%'\nbus = 'inproc'", methods))["answer"]
+        answer = self.study(self.lazy_study("faults = ['none', 'loss 5%']\nbus = 'inproc'", methods))["answer"]
         self.assertRegex(answer, r"makespan against “a”: .*“lazy” takes 2\.00 times as long\. .*wall time against “a”")
         self.assertIn("takes no logical time", answer)
+        self.assertEqual({pair["faults"] for pair in rows("out/pairs.csv") if pair["measure"] == "makespan"}, {"none"})
+        lossy = [run for run in rows("out/runs.csv") if run["faults"] != "none"]
+        self.assertEqual({(run["completed"], run["verdict"], run["makespan"], run["service_time"]) for run in lossy}, {("1", "recovered", "", "")})
+
+    def test_a_study_without_any_makespan_answers_with_the_wall_time(self):
+        answer = self.study(self.lazy_study("faults = 'loss 5%'\nbus = 'inproc'"))["answer"]
+        self.assertRegex(answer, "wall time against")
+        self.assertNotIn("makespan against", answer)
+        self.assertNotIn("makespan", Path("out/tables.md").read_text() + Path("out/figures/figures.json").read_text())

@@ -275,7 +275,7 @@ class Results(Experimenting):
             self.assertIn(done.returncode, (2, 20), done.stderr)
             self.assertIn(says, done.stderr)
 
-    def test_a_fault_on_the_wall_clock_has_no_slowdown(self):
+    def test_a_fault_on_the_wall_clock_has_no_makespan_and_is_not_unharmed(self):
         faults = ["loss 10%", "cut r1 at time 2 for 30", "pause r1 at time 2"]
         self.ok("fault", "--world=w", "--bus=inproc", *QUICK, *(f"--fault={it}" for it in faults), "--out=out")
         runs = json.loads(Path("out/results.json").read_text())["cases"]
@@ -283,6 +283,10 @@ class Results(Experimenting):
         self.assertEqual([(run["verdict"], run["clairvoyant_makespan"]) for run in runs[1:]], [("recovered", None)] * 2)
         costs = Path("out/tables.txt").read_text().split("Cost of recovery")[1]
         self.assertRegex(costs, r"loss 10% +- ")
+        self.assertIn("extra ms", costs)
+        for file in ("out/results.csv", "out/runs.csv"):
+            self.assertEqual([(run["verdict"], run["makespan"] != "") for run in rows(file)], [("recovered", False), ("recovered", True), ("recovered", True)])
+        self.assertEqual(rows("out/runs.csv")[0]["completed"], "1")
         self.assertRegex(costs, r"for 30 +1\.33 / 1\.33")
 
     def test_the_judge_counts_a_returning_robot_as_a_survivor(self):

@@ -22,6 +22,11 @@ pub trait RunRecord {
         false
     }
 
+    /// Whether its logical times show what its faults have cost. Those on the wall clock cost none.
+    fn is_priced(&self) -> bool {
+        self.deviations().iter().all(|it| it.code != DeviationCode::WallClockFault)
+    }
+
     /// Why it is no result, if it is none.
     fn disturbance(&self) -> Option<Deviation> {
         self.deviations().into_iter().find(Deviation::is_external).filter(|_| !self.is_unsafe())

@@ -11,7 +11,7 @@ use std::sync::Mutex;
 
 use lamma_domains::seed::Seed;
 use lamma_machine::machine::Recovery;
-use lamma_planning::mission::result::{Deviation, DeviationCode};
+use lamma_planning::mission::result::Deviation;
 use lamma_protocol::counted;
 use lamma_team::error::Failure;
 use lamma_team::fault::Robots;
@@ -133,6 +133,20 @@ pub struct Run<'a> {
     pub twin: &'a Twin,
     /// The result.
     pub tried: &'a Tried,
+    /// Whether its makespan shows what its faults have cost.
+    pub(super) is_priced: bool,
+}
+
+impl Run<'_> {
+    /// The makespan for tables and figures. None if the mission was not completed, or a fault followed the wall clock.
+    pub fn makespan(&self) -> Option<f64> {
+        self.tried.score.completed_in().filter(|_| self.is_priced)
+    }
+
+    /// How many milliseconds longer than the clean run it took to complete the mission.
+    pub(super) fn extra_ms(&self) -> Option<f64> {
+        self.tried.score.verdict.is_kept().then_some(self.tried.took_ms - self.twin.took_ms)
+    }
 }
 
 /// The faults of a run in one line.
@@ -443,9 +457,19 @@ impl Experiment {
             let case = &self.cases[*i];
             let pair = &self.pairs[case.pair];
             (i * policies.len() + 1..).zip(policies.iter().zip(tried)).filter_map(
-                move |(number, (recovery, Judged { tried, .. }))| {
+                move |(number, (recovery, judged))| {
                     let (task, twin) = (&subjects[pair.subject].name, pair.twin.as_ref().ok()?);
-                    Some(Run { number, task, seed: pair.seed, recovery: *recovery, case, twin, tried })
+                    let (tried, is_priced) = (&judged.tried, judged.is_priced());
+                    Some(Run {
+                        number,
+                        task,
+                        seed: pair.seed,
+                        recovery: *recovery,
+                        case,
+                        twin,
+                        tried,
+                        is_priced,
+                    })
                 },
             )
         })
@@ -471,11 +495,6 @@ impl Experiment {
     /// The deviations of the run with that number.
     pub(super) fn deviations(&self, number: usize) -> &[Deviation] {
         self.judged(number).map_or(&[], |judged| &judged.deviations)
-    }
-
-    /// Whether the makespan of a run shows what its faults have cost.
-    pub(super) fn is_priced(&self, run: &Run<'_>) -> bool {
-        self.deviations(run.number).iter().all(|it| it.code != DeviationCode::WallClockFault)
     }
 
     fn judged(&self, number: usize) -> Option<&Judged> {

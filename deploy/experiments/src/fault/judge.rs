@@ -66,7 +66,7 @@ impl Score {
     }
 
     /// The makespan, if the mission was completed.
-    pub fn completed_in(&self) -> Option<f64> {
+    pub(super) fn completed_in(&self) -> Option<f64> {
         self.verdict.is_kept().then_some(self.makespan)
     }
 }
@@ -237,7 +237,9 @@ impl Outlook {
             {
                 (Verdict::Recovered, format!("the reward is {own} instead of {clean}"))
             }
-            (None, ..) if makespan > twin.makespan => (Verdict::Recovered, String::new()),
+            (None, ..) if makespan > twin.makespan || !trial.is_priced() => {
+                (Verdict::Recovered, String::new())
+            }
             (None, ..) => (Verdict::Unharmed, String::new()),
             (_, _, Answer::Impossible(proof)) => (Verdict::Impossible, proof.clone()),
             (Some(why), _, Answer::Possible(witness)) => (Verdict::Lost, format!("{why}; {witness}")),
@@ -265,7 +267,7 @@ impl Outlook {
                     reachable: total.saturating_sub(self.unreachable).max(reached),
                     reached,
                 },
-                clairvoyant_makespan,
+                clairvoyant_makespan: clairvoyant_makespan.filter(|_| trial.is_priced()),
                 extra_steps: verdict
                     .is_kept()
                     .then(|| steps.cast_signed() - twin.course.of("the team").cast_signed()),

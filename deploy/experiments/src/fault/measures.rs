@@ -41,6 +41,11 @@ pub struct RunMeasures {
 }
 
 impl RunMeasures {
+    /// For a run whose logical times do not show what its faults have cost.
+    pub(crate) fn without_service_times(self) -> Self {
+        RunMeasures { service_time: None, service_time_max: None, ..self }
+    }
+
     pub(super) fn of(run: &EndedRun<'_>, is_completed: bool, folder: &Path) -> Result<Self, Failure> {
         let (lines, parts) = (run.lines, scored(run.parts, run.optional));
         let robots = BTreeSet::from_iter(run.spec.source.robot_names());

@@ -97,7 +97,7 @@ impl Output<'_> {
 
     /// All tables; with paired tests if several policies ran.
     pub fn tables(&self) -> Result<Vec<Table>, Failure> {
-        let mut tables = summary::tables(self.rows, &|run| self.experiment.is_priced(run));
+        let mut tables = summary::tables(self.rows);
         tables.push(summary::time_on_the_clock(self.experiment, self.rows));
         tables.extend(summary::impossible(self.rows, &self.experiment.only_lost_goals_open()));
         tables.extend(paired(&Contender::all(&self.results(), "")?));
@@ -174,7 +174,8 @@ impl Output<'_> {
     }
 
     fn csv(&self) -> String {
-        let rows = self.experiment.runs().map(|Run { number, task, seed, recovery, twin, tried, .. }| {
+        let rows = self.experiment.runs().map(|run| {
+            let Run { number, task, seed, recovery, twin, tried, .. } = run;
             let score = &tried.score;
             json!([
                 number,
@@ -183,7 +184,7 @@ impl Output<'_> {
                 tried.faults(),
                 score.verdict,
                 tried.outcome,
-                score.completed_in(),
+                run.makespan(),
                 twin.makespan,
                 score.repeated,
                 score.reassigned,
@@ -213,13 +214,13 @@ impl Output<'_> {
                 levels: plan.policies.iter().map(ToString::to_string).collect(),
             },
         ]);
-        for Run { number, task, seed, case, tried, .. } in experiment.runs() {
-            let makespan = tried.score.completed_in();
+        for run in experiment.runs() {
+            let (Run { number, task, seed, case, tried, .. }, makespan) = (run, run.makespan());
             let run = runs::Run {
                 seed,
                 cell: vec![case.arm, (number - 1) % plan.policies.len()],
                 case: experiment.identity(number),
-                is_completed: makespan.is_some(),
+                is_completed: tried.score.verdict.is_kept(),
             };
             let fields = [
                 ("task", json!(task)),
@@ -270,6 +271,7 @@ impl Output<'_> {
             json!({
                 "fault": row.line, "recovery": row.recovery, "notice_ms": spread(|t| t.notice),
                 "reassign_ms": spread(|t| t.reassign), "useful_ms": spread(|t| t.useful),
+                "extra_ms": quantiles(row.extra_ms()),
                 "outage_ms": quantiles(responses().map(|response| response.outage).collect()),
                 "recovery_ms": quantiles(responses().filter_map(|response| response.recovery).collect()),
             })

@@ -49,9 +49,7 @@ pub fn all(experiment: &Experiment, rows: &[Row<'_>]) -> Vec<(&'static str, Stri
         over,
         series: series(&|row| distribution(&values(row))),
     };
-    let makespan = vec![chart("makespan relative to the clean run", &|row| {
-        row.ratios_where(&|run| experiment.is_priced(run))
-    })];
+    let makespan = vec![chart("makespan relative to the clean run", &|row| row.ratios())];
     let times = vec![
         chart("fault to detection, ms", &|row| row.times(|t| t.notice)),
         chart("detection to a new plan, ms", &|row| row.times(|t| t.reassign)),

@@ -166,13 +166,13 @@ impl Row<'_> {
 
     /// The makespans of completed missions, divided by those of their clean runs.
     pub(crate) fn ratios(&self) -> Vec<f64> {
-        self.ratios_where(&|_| true)
+        let runs = self.runs.iter().filter(|run| run.twin.makespan > 0.0);
+        runs.filter_map(|run| Some(run.makespan()? / run.twin.makespan)).collect()
     }
 
-    /// The same, of the runs that are `priced`.
-    pub(super) fn ratios_where(&self, is_priced: &dyn Fn(&Run<'_>) -> bool) -> Vec<f64> {
-        let runs = self.runs.iter().filter(|run| run.twin.makespan > 0.0 && is_priced(run));
-        runs.filter_map(|run| Some(run.tried.score.completed_in()? / run.twin.makespan)).collect()
+    /// How many milliseconds longer than their clean runs the completed missions took.
+    pub(super) fn extra_ms(&self) -> Vec<f64> {
+        self.runs.iter().filter_map(Run::extra_ms).collect()
     }
 
     /// One of the recovery times, of all runs that count.
@@ -213,7 +213,7 @@ pub(super) fn impossible(rows: &[Row<'_>], only_lost_goals_open: &BTreeSet<usize
     })
 }
 
-/// Outage, recovery and the detectors.
+/// Outage, recovery, the extra wall time and the detectors.
 pub(super) fn time_on_the_clock(experiment: &Experiment, rows: &[Row<'_>]) -> Table {
     let cells = |row: &Row<'_>| {
         let responses = Vec::from_iter(row.runs.iter().filter_map(|run| experiment.response(run.number)));
@@ -226,24 +226,25 @@ pub(super) fn time_on_the_clock(experiment: &Experiment, rows: &[Row<'_>]) -> Ta
             row.label.clone(),
             times(|response| Some(response.outage)),
             times(|response| response.recovery),
+            spread(&row.extra_ms(), 0),
             Vec::from_iter(detectors).join(", "),
         ]
     };
     Table {
         title: "Wall-clock time: median / 95th percentile".into(),
-        heads: vec!["fault", "outage ms", "recovery ms", "noticed by (runs)"],
+        heads: vec!["fault", "outage ms", "recovery ms", "extra ms", "noticed by (runs)"],
         rows: rows.iter().map(cells).collect(),
         notes: vec![
             "outage: the longest time after the fault in which no step ended; recovery: the time until the \
-             team resumed work"
+             team resumed work; extra: the wall time beyond that of the clean run"
                 .into(),
         ],
         ..Table::default()
     }
 }
 
-/// The same, with slowdowns only for the runs that are `priced`.
-pub(super) fn tables(rows: &[Row<'_>], is_priced: &dyn Fn(&Run<'_>) -> bool) -> Vec<Table> {
+/// The verdicts, the scores and the costs.
+pub(super) fn tables(rows: &[Row<'_>]) -> Vec<Table> {
     let counts = |row: &Row<'_>| {
         let counts = std::iter::once(row.runs.len()).chain(Verdict::ALL.map(|verdict| row.count(verdict)));
         std::iter::once(row.label.clone()).chain(counts.map(|n| n.to_string())).collect()
@@ -268,7 +269,7 @@ pub(super) fn tables(rows: &[Row<'_>], is_priced: &dyn Fn(&Run<'_>) -> bool) -> 
         let (totals, ms) = (row.totals(), |of| spread(&row.times(of), 1));
         vec![
             row.label.clone(),
-            spread(&row.ratios_where(is_priced), 2),
+            spread(&row.ratios(), 2),
             totals.repeated.to_string(),
             totals.reassigned.to_string(),
             ms(|t| t.notice),
@@ -288,8 +289,10 @@ pub(super) fn tables(rows: &[Row<'_>], is_priced: &dyn Fn(&Run<'_>) -> bool) -> 
         ],
         ..Table::default()
     };
-    if !rows.iter().flat_map(|row| &row.runs).all(is_priced) {
-        costs.notes.push("faults on the wall clock have no cost in logical time, and so no slowdown".into());
+    if !rows.iter().flat_map(|row| &row.runs).all(|run| run.is_priced) {
+        costs.notes.push(
+            "faults on the wall clock have no makespan, and so no slowdown: see the wall-clock time".into(),
+        );
     }
     vec![
         verdicts,

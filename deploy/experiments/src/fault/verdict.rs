@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub enum Verdict {
     /// The goal holds, no later and with no less reward than without the fault.
     Unharmed,
-    /// The goal holds, later or with less reward.
+    /// The goal holds: later, with less reward, or after a fault whose cost the makespan does not show.
     Recovered,
     /// Proved: from where the fault left the world, nobody who was left could have reached the goal.
     Impossible,

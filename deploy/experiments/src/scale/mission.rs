@@ -154,7 +154,7 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
     };
     let [coordinator, simulator] = [Node::Coordinator, Node::Simulator].map(|node| Usage::read(folder, node));
     let peak_kib = |usage: Option<Usage>| Some(usage?.peak_kib? as f64);
-    Ok(Sample {
+    let sample = Sample {
         agents,
         seed,
         outcome: result.outcome,
@@ -169,7 +169,8 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
         reason: result.reason,
         deviations: result.deviations,
         world: Some(format!("{fingerprint:016x}")),
-    })
+    };
+    Ok(Sample { makespan: sample.makespan.filter(|_| sample.is_priced()), ..sample })
 }
 
 /// The table of the runs, and the team sizes that are its levels.

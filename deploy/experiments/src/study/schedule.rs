@@ -333,6 +333,7 @@ impl Schedule<'_> {
         let line = |run: usize, finished: &Finished| {
             let observation = &finished.observation;
             match observation.makespan {
+                Some(_) if !observation.is_priced() => format!("{}: completed", name_of(run)),
                 Some(makespan) => format!("{}: makespan {makespan}", name_of(run)),
                 None => format!("{}: {}: {}", name_of(run), observation.verdict, plain(&observation.why)),
             }

@@ -218,7 +218,8 @@ fn listing(experiment: &Experiment) -> Table {
         [] => evidence.proof.clone(),
         hit => format!("{} {}", hit.iter().map(|(_, count)| count).sum::<u64>(), evidence.proof),
     };
-    let row = |Run { number, task, twin, tried, .. }| {
+    let row = |run: Run<'_>| {
+        let Run { number, task, twin, tried, .. } = run;
         let score = &tried.score;
         let evidence: Vec<String> = tried.evidence.iter().map(proof).collect();
         vec![
@@ -229,7 +230,7 @@ fn listing(experiment: &Experiment) -> Table {
             score
                 .goal_share()
                 .map_or("-".into(), |_| format!("{}/{}", score.goal.reached, score.goal.reachable)),
-            score.completed_in().map_or("-".into(), |makespan| format!("{makespan} ({})", twin.makespan)),
+            run.makespan().map_or("-".into(), |makespan| format!("{makespan} ({})", twin.makespan)),
             if tried.why.is_empty() { evidence.join("; ") } else { tried.why.clone() },
         ]
     };

@@ -171,7 +171,7 @@ fn faults(results: &Value, timings: &Value, reports: &Reports) -> Suite {
             &["run", "task", "seed", "fault", "recovery", "verdict", "makespan", "clean_makespan"],
         );
         let completed = case["verdict"] == "unharmed" || case["verdict"] == "recovered";
-        if !completed {
+        if !completed || list(&case["deviations"]).any(|it| it["code"] == "wall-clock-fault") {
             cells[6] = Value::Null;
         }
         let goal = &case["goal"];

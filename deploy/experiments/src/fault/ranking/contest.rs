@@ -45,6 +45,11 @@ impl Contest {
     pub fn check(&self) -> Result<(), Failure> {
         self.plan.check()?;
         for subject in &self.plan.subjects {
+            if subject.spec.fault_bus.is_some() {
+                return Err(Failure::bad_input(
+                    "--fault-bus has no cost in logical time, so its runs have no makespan to rank: remove it",
+                ));
+            }
             let team = Robots::of(&subject.spec.source);
             let course = Course::unknown(subject.spec.source.robot_names());
             for line in self.plan.arms.iter().filter_map(|arm| subject.lines(arm)).flatten() {

@@ -374,7 +374,9 @@ impl Design {
 
     /// Whether its question is one of time on the clock: it compares transports, or has faults that follow the clock.
     pub fn measures_time(&self) -> bool {
-        self.buses().len() > 1 || self.sample_faults().any(|fault| fault.time().is_none())
+        self.buses().len() > 1
+            || self.has_bus_faults()
+            || self.sample_faults().any(|fault| fault.time().is_none())
     }
 
     /// A draw of each line of faults. Neither the team nor the seed changes a fault's kind, or the kind of its moment.
@@ -390,12 +392,7 @@ impl Design {
         })
     }
 
-    /// Whether some of its runs lose, delay or garble messages.
-    pub(super) fn has_message_faults(&self) -> bool {
-        self.sample_faults().any(|fault| matches!(fault, Fault::Link(..))) || self.has_bus_faults()
-    }
-
-    /// Whether the seed draws the messages that those faults hit.
+    /// Whether the seed draws the messages that its runs lose, delay or garble.
     pub(super) fn has_drawn_messages(&self) -> bool {
         let is_drawn = |weather: Weather| weather != Weather::Cut && !weather.is_calm();
         self.sample_faults().any(|it| matches!(it, Fault::Link(_, weather, ..) if is_drawn(weather)))

@@ -10,9 +10,9 @@ use crate::engine::runs::Scope;
 use crate::statistics::{Mean, Rate, p_text};
 use crate::study::quantities::{COMPLETED, Kind, MAKESPAN, Quantity};
 
-/// Without this, every method would look immune to a bad network.
-pub const MESSAGE_FAULTS: &str = "Resending lost and late messages takes no logical time. Unless a robot is \
-    declared lost, such messages increase the wall time but not the makespan.";
+/// Why completed runs lack a makespan.
+pub const UNPRICED: &str = "A fault on the wall clock takes no logical time, so its runs have no makespan or \
+    service time. The wall time shows what it costs.";
 
 pub fn of(view: &View<'_>, comparisons: &Comparisons) -> String {
     if view.settings.is_empty() {
@@ -54,7 +54,11 @@ fn range(values: impl Iterator<Item = f64> + Clone, digits: usize) -> Option<Str
 fn alone(view: &View<'_>, quantity: Quantity) -> String {
     let means = view.settings.iter().filter_map(|cell| Mean::of(view.table.sample(cell, quantity.measure)));
     let unit = if quantity.unit.is_empty() { String::new() } else { format!(" {}", quantity.unit) };
+    let is_withheld = view.settings.iter().any(|cell| view.is_withheld(cell, quantity));
     match range(means.map(|mean| mean.mean), quantity.digits) {
+        Some(range) if is_withheld => {
+            format!("Without faults on the wall clock, the mean {} is {range}{unit}.", quantity.name)
+        }
         Some(range) if view.settings.len() > 1 => {
             format!("The mean {} is {range}{unit}, depending on the setting.", quantity.name)
         }

@@ -77,7 +77,10 @@ impl Comparisons {
                         .quantities
                         .iter()
                         .map(|quantity| Comparison::of(view, baseline, level, *quantity));
-                    found.extend(compared.filter(|one| one.n > 0 || one.quantity == view.headline));
+                    let is_expected = |one: &Comparison| {
+                        one.quantity == view.headline && !view.is_withheld(&one.cell, one.quantity)
+                    };
+                    found.extend(compared.filter(|one| one.n > 0 || is_expected(one)));
                 }
             }
             found

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::selection::Selection;
-use crate::engine::runs::{Cell, RunTable, SAME_GOAL, Unit};
+use crate::engine::runs::{Cell, Row, RunTable, SAME_GOAL, Unit};
 use crate::statistics::Mean;
 use crate::statistics::resampling::bootstrap;
 use crate::study::quantities::{
@@ -25,14 +25,21 @@ pub struct View<'a> {
     pub settings: Vec<Cell>,
     /// Whether each run had the cores to itself.
     pub is_alone: bool,
+    /// Whether some completed runs have no makespan, since a fault followed the wall clock.
+    pub has_unpriced: bool,
+}
+
+fn is_unpriced(row: Row<'_>) -> bool {
+    row.run.is_completed && row.get(MAKESPAN.measure.key).is_null()
 }
 
 impl<'a> View<'a> {
     pub fn new(table: &'a RunTable, compared: usize, measures_time: bool, selection: &Selection) -> View<'a> {
         let is_alone = table.rows().all(|row| row.get("alone") != false);
+        let has_unpriced = table.rows().any(is_unpriced);
         let is_usable = |quantity: &Quantity| {
             let has_values = || table.rows().any(|row| row.get(quantity.measure.key).is_number());
-            *quantity == MAKESPAN || (is_alone || !quantity.is_elapsed()) && has_values()
+            *quantity == MAKESPAN && !has_unpriced || (is_alone || !quantity.is_elapsed()) && has_values()
         };
         let mut quantities = Vec::from_iter(selection.named.iter().copied().filter(is_usable));
         let mut beside = if measures_time { vec![WALL, OUTAGE] } else { Vec::new() };
@@ -41,7 +48,7 @@ impl<'a> View<'a> {
             let (cost, shares) = (selection.in_study(COST), telling_shares(table, selection));
             let further = cost.into_iter().chain(shares.clone()).chain(selection.of_script.iter().copied());
             quantities.extend(USUAL.into_iter().chain(further).filter(is_usable));
-            first = shares.first().copied().unwrap_or(MAKESPAN);
+            first = shares.iter().copied().chain([MAKESPAN, WALL]).find(is_usable).unwrap_or(COMPLETED);
             // Runs that choose different jobs have no comparable makespans, and their metric only repeats the reward.
             if Some(first) != selection.in_study(REWARD_SHARE) {
                 beside.extend(cost.into_iter().chain([MAKESPAN]));
@@ -53,6 +60,13 @@ impl<'a> View<'a> {
         } else if !quantities.contains(&COMPLETED) {
             quantities.insert(0, COMPLETED);
         }
+        // Only the wall time shows what those runs' faults have cost.
+        if has_unpriced && is_usable(&WALL) {
+            beside.push(WALL);
+            if !quantities.contains(&WALL) {
+                quantities.push(WALL);
+            }
+        }
         for quantity in quantities.iter_mut().filter(|quantity| quantity.kind == Kind::Amount) {
             if table.cells().flat_map(|cell| table.sample(cell, quantity.measure)).all(|value| value > 0.0) {
                 quantity.kind = Kind::Magnitude;
@@ -62,7 +76,14 @@ impl<'a> View<'a> {
         let beside = quantities.iter().copied().filter(|it| beside.contains(it) && *it != headline).collect();
         let settings = BTreeSet::from_iter(table.cells().map(|cell| with_level(cell, compared, 0)));
         let settings = settings.into_iter().collect();
-        View { table, compared, quantities, headline, beside, settings, is_alone }
+        View { table, compared, quantities, headline, beside, settings, is_alone, has_unpriced }
+    }
+
+    /// Whether a fault on the wall clock leaves a cell without this quantity, however many cases it has.
+    pub(crate) fn is_withheld(&self, cell: &[usize], quantity: Quantity) -> bool {
+        quantity.family != Family::Host
+            && self.table.rows_in(cell).any(is_unpriced)
+            && self.table.sample(cell, quantity.measure).is_empty()
     }
 
     /// Whether the answer speaks of this quantity.

@@ -138,19 +138,14 @@ pub fn summarise(
     }
     let growing_map = maps::of_team_size(design, &measurements);
     let table = table::of(design, numbering, &selection, measurements, folder);
-    let view = View::new(
-        &table,
-        design.compared(),
-        design.measures_time() || design.has_message_faults(),
-        &selection,
-    );
+    let view = View::new(&table, design.compared(), design.measures_time(), &selection);
     caveats.extend(caveats::of_measures(&view, &selection));
     let comparisons = Comparisons::of(&view);
     let notice = partial(runs, planned);
     let mut sentences = Vec::from_iter(notice.iter().map(|notice| format!("{notice}.")).chain(caveats));
     sentences.push(answer::of(&view, &comparisons));
-    if design.has_message_faults() {
-        sentences.push(answer::MESSAGE_FAULTS.into());
+    if view.has_unpriced {
+        sentences.push(answer::UNPRICED.into());
     }
     sentences.extend(growing_map);
     let answer = sentences.join(" ");

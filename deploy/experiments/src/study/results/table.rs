@@ -12,6 +12,7 @@ use serde_json::json;
 
 use super::measures::with_level;
 use super::selection::Selection;
+use super::stored;
 use crate::engine::deviations::{self, RunRecord};
 use crate::engine::runs::{Run, RunTable, SAME_GOAL};
 use crate::fault::identity::case_of;
@@ -83,6 +84,7 @@ pub fn of(
     table.has_drawn_messages = design.has_drawn_messages();
     for (number, Finished { observation, is_alone, provenance, .. }) in runs {
         let is_disturbed = observation.disturbance().is_some();
+        let is_priced = observation.is_priced();
         let deviations = deviations::field(&observation.deviations());
         let Observation {
             outcome,
@@ -112,9 +114,9 @@ pub fn of(
             design.arrivals(&cell).map_or(world, |it| Seed::new(world, &[&format!("{it:?}")]).next_u64());
         let mut fields = vec![
             ("outcome", json!(outcome)),
-            ("verdict", json!(verdict)),
+            ("verdict", json!(stored::verdict(verdict, is_priced))),
             ("faults_injected", json!(faults.join(" + "))),
-            ("makespan", json!(makespan)),
+            ("makespan", json!(makespan.filter(|_| is_priced))),
             ("steps", json!(steps)),
             ("wall_ms", json!(cost.map(|cost| cost.wall_ms))),
             ("cpu_ms", json!(cost.map(|cost| cost.cpu_ms))),
@@ -160,6 +162,7 @@ pub fn of(
             ("plan_stages", json!(stages)),
             ("lamma_version", json!(version)),
         ]);
+        let measures = measures.map(|it| if is_priced { it } else { it.without_service_times() });
         let (measures, scores) =
             (json!(measures), json!(scores.get(&number).and_then(|it| it.as_ref().ok())));
         fields.extend(selection.further.iter().map(|(key, it)| (it.measure.key, measures[*key].clone())));
