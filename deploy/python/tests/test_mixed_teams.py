@@ -172,12 +172,12 @@ class Measures(Experimenting):
         self.assertEqual(json.loads(Path("one/result.json").read_text()), result)
         self.assertIn("mean time 5.5, longest 6", self.ok("run", "--world=w", "--arrivals=at 5 20", "--bus=inproc"))
 
-    def test_a_map_that_grows_with_the_team_is_reported_or_kept_the_same(self):
+    def test_team_sizes_share_a_map_and_one_that_grows_is_reported(self):
         factors = "[factors]\nrobots = [2, 4]\nbus = 'inproc'\nno_improve = true"
-        answer = self.study(f"seeds = 1\ntask = {{ example = 'warehouse', goals = 2 }}\n{factors}")["answer"]
+        answer = self.study(f"seeds = 1\ntask = {{ example = 'warehouse', goals = 2, same_map = false }}\n{factors}")["answer"]
         self.assertIn("from 9 places for 2 robots to 16 for 4", answer)
         Path("out").rename("grown")
-        answer = self.study(f"seeds = 1\ntask = {{ example = 'warehouse', goals = 2, same_map = true }}\n{factors}")["answer"]
+        answer = self.study(f"seeds = 1\ntask = {{ example = 'warehouse', goals = 2 }}\n{factors}")["answer"]
         self.assertNotIn("places", answer)
         sizes = []
         for row in rows("out/runs.csv"):
@@ -185,6 +185,34 @@ class Measures(Experimenting):
             plan = next(entry for entry in log if entry["kind"] == "map")
             sizes.append((len(plan["places"]), sum(fact.startswith("(robot-at") for fact in plan["facts"])))
         self.assertEqual(sizes, [(16, 2), (16, 4)])
+        self.assertIn("same_map = true", Path("out/study.toml").read_text())
+        write("s.toml", Path("s.toml").read_text().replace("[2, 4]", "[2, 4, 9]"))
+        self.assertIn("share the map of the largest", lamma("study", "s.toml", "--out=out").stderr)
+
+    def test_a_stored_study_keeps_a_map_for_each_team_size(self):
+        text = "task = { example = 'warehouse', goals = 2 }\n[factors]\nrobots = [2, 4]\nbus = 'inproc'\nno_improve = true"
+        self.study("seeds = 1\n" + text.replace(" }", ", same_map = false }"))
+        # Up to 0.1.9, this folder was written for a study without the key.
+        write("out/study.toml", Path("out/study.toml").read_text().replace("same_map = false\n", ""))
+        write("out/study-history.json", Path("out/study-history.json").read_text().replace("same_map = false\\n", ""))
+        Path("out/.lamma-written").unlink()
+        stored = rows("out/runs.csv")
+        self.assertIn("from 9 places", self.study(f"seeds = 1\n{text}")["answer"])
+        self.assertEqual(rows("out/runs.csv"), stored)
+        self.study(f"seeds = 2\n{text}")
+        grown = rows("out/runs.csv")
+        self.assertEqual((len(grown), grown[:2]), (4, stored))
+        self.ok("study", "out/study.toml", "--out=again")
+        self.assertEqual([run["case"] for run in rows("again/runs.csv")], [run["case"] for run in grown])
+
+    def test_scale_gives_a_small_team_the_map_of_the_largest_and_jobs_that_it_can_do(self):
+        patient = ["--no-improve", "--effort=quick", "--stall-limit=60", "--join-limit=120"]
+        for example in ("warehouse", "assembly"):
+            self.ok("scale", f"--example={example}", "--agents=2,11", "--repeats=1", f"--out={example}", "--", *patient)
+            logs = [Path(example, f"{size}-robots-seed-0", "record.jsonl").read_text().splitlines() for size in (2, 11)]
+            small, large = [next(entry for entry in map(json.loads, log) if entry["kind"] == "map") for log in logs]
+            self.assertEqual(small["places"], large["places"])
+            self.assertEqual([sum(fact.startswith("(robot-at") for fact in it["facts"]) for it in (small, large)], [2, 11])
 
 
 class Reasons(Experimenting):

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::design::Design;
 use super::design::paths::{OUTPUTS, check_room, roots, scripts};
+use super::design::task::outgrows_map;
 use super::folder::{self, STUDY};
 use super::numbering::Numbering;
 use crate::engine::inputs::{STUDY_LOCK, is_same_file};
@@ -44,6 +45,18 @@ fn refusal(folder: &Path, what: &str) -> Failure {
 
 fn log_fingerprint(text: &str, inputs: u64) -> String {
     fingerprint(&format!("study {text}{inputs}"))
+}
+
+/// The forms that a folder's study has had. Empty for a folder without results, and for a damaged one, which
+/// [`History::read`] reports.
+pub(super) fn texts(folder: &Path) -> Vec<String> {
+    match fs::read(folder.join(FILE)) {
+        Ok(json) => serde_json::from_slice::<Stored>(&json).map(|it| it.studies).unwrap_or_default(),
+        Err(_) if folder::logs(folder).any(|folder| first_line(&folder).is_some()) => {
+            Vec::from_iter(fs::read_to_string(folder.join(STUDY)).ok())
+        }
+        Err(_) => Vec::new(),
+    }
 }
 
 impl Stored {
@@ -156,10 +169,13 @@ impl History {
 
     pub(crate) fn numbering<'a>(&'a self, design: &'a Design) -> Result<Numbering<'a>, Failure> {
         Numbering::of(self.earlier.iter().chain([design]).collect()).map_err(|run| {
-            let what = format!(
-                "a different study (this study omits or changes run `{run}`, but an existing study can only \
-                 be extended)"
-            );
+            let why = match self.earlier.last() {
+                Some(last) if outgrows_map(&design.file, &last.file) => {
+                    "since all team sizes share the map of the largest"
+                }
+                _ => "but an existing study can only be extended",
+            };
+            let what = format!("a different study (this study omits or changes run `{run}`, {why})");
             refusal(&self.folder, &what)
         })
     }

@@ -25,7 +25,7 @@ pub struct ScaleArgs {
     /// Folder of a world. A team of size N consists of the world's first N robots.
     #[arg(long, value_name = "DIR")]
     pub world: Option<PathBuf>,
-    /// Example world to generate for each team size and seed: warehouse, hospital, assembly or traffic.
+    /// Example world to generate, with one map for all team sizes: warehouse, hospital, assembly or traffic.
     #[arg(long, value_name = "NAME")]
     pub example: Option<Shipped>,
     /// Number of goals per robot in the example world.

@@ -13,7 +13,7 @@ use crate::request::campaign::METHOD_OPTIONS;
 
 /// Runs the study, or a shard of it, and prints the answer.
 pub fn study(args: &StudyArgs) -> Result<u8, Failure> {
-    let design = Design::read(&args.file, &run_options())?;
+    let design = Design::read(&args.file, args.out.as_deref(), &run_options())?;
     #[cfg(not(feature = "zenoh"))]
     if design.buses().contains(&lamma_team::Transport::Zenoh) {
         return Err(crate::network::unavailable());

@@ -9,7 +9,7 @@ use lamma_team::run::spec::RunSpec;
 use super::campaign::run_of;
 use crate::cli::ScaleArgs;
 
-/// The run of one size and seed. A shipped world is generated in `folder`.
+/// The run of one size and seed. A shipped world is generated in `folder`, with the map of the largest team.
 pub fn spec(args: &ScaleArgs, robots: u16, seed: u64, folder: &Path) -> Result<RunSpec, Failure> {
     let mut line =
         vec!["run".to_string(), format!("--seed={seed}"), format!("--time-limit={}", args.time_limit)];
@@ -19,8 +19,9 @@ pub fn spec(args: &ScaleArgs, robots: u16, seed: u64, folder: &Path) -> Result<R
         line.extend([format!("--scene={scene}"), format!("--team={robots}")]);
     }
     let robots = usize::from(robots);
+    let largest = args.agents.0.iter().map(|size| usize::from(size.get())).fold(robots, usize::max);
     if let Some(example) = args.example {
-        example.write(folder, robots, robots * usize::from(args.goals_per_robot), seed)?;
+        example.write_for_team(folder, largest, robots, robots * usize::from(args.goals_per_robot), seed)?;
     }
     let world = args.world.as_deref().or(args.example.map(|_| folder));
     line.extend(world.map(|world| format!("--world={}", world.display())));
@@ -30,7 +31,7 @@ pub fn spec(args: &ScaleArgs, robots: u16, seed: u64, folder: &Path) -> Result<R
     line.extend(args.run_options());
     line.extend(args.instruction.iter().flat_map(|text| ["--".into(), text.clone()]));
     let spec = run_of(&line)?.0;
-    if args.example.is_some() {
+    if args.example.is_some() && robots == largest {
         return Ok(spec);
     }
     with_first_robots(spec, robots)

@@ -23,11 +23,13 @@ use serde::{Deserialize, Serialize};
 
 pub use self::factor::RunOption;
 use self::factor::{ARRIVALS, Factor, LENGTHENING, Levels, Method, draws_events};
-use self::file::{Entry, StudyFile, key_of};
+pub(super) use self::file::StudyFile;
+use self::file::{Entry, key_of};
 pub use self::measures::RUN;
 use self::placeholders::filled_options;
 use self::task::{Source, Task};
 use super::quantities::{FURTHER, is_column};
+use super::stored;
 use crate::bench::suite;
 use crate::engine::inputs::Inputs;
 use crate::engine::runs::{Cell, Dimension};
@@ -95,9 +97,13 @@ fn too_many(file: &StudyFile) -> Failure {
 }
 
 impl Design {
-    /// Reads a study. Factors and methods may use these options of `lamma run`.
-    pub fn read(path: &Path, options: &[RunOption]) -> Result<Design, Failure> {
-        Design::of(StudyFile::read(path)?, options)
+    /// Reads a study whose results go to `out`. Factors and methods may use these options of `lamma run`.
+    pub fn read(path: &Path, out: Option<&Path>, options: &[RunOption]) -> Result<Design, Failure> {
+        let mut file = StudyFile::read(path)?;
+        if task::leaves_maps_open(&file) && !stored::has_a_map_for_each_size(&file, out) {
+            task::share_map(&mut file);
+        }
+        Design::of(file, options)
     }
 
     #[cfg(test)]

@@ -13,10 +13,12 @@ use super::placeholders::placeholders;
 /// The keys that say where the worlds come from. A task has one of them.
 const SOURCES: [&str; 7] = ["example", "map", "site", "world", "tasks", "scene", "generator"];
 
+const SAME_MAP: &str = "same_map";
+
 /// The other keys of a task.
 const DETAILS: [&str; 15] = [
     "robots",
-    "same_map",
+    SAME_MAP,
     "goals",
     "goals_per_robot",
     "instruction",
@@ -239,7 +241,7 @@ impl Task {
         if matches!(task.source, Source::Site(_) | Source::World(_) | Source::Generator { .. }) {
             task.first_robots = settings.count("robots")?;
         }
-        if !matches!(task.source, Source::Tasks { .. }) && settings.flag("same_map")? {
+        if !matches!(task.source, Source::Tasks { .. }) && settings.flag(SAME_MAP)? {
             task.use_world_of(largest_team(file));
         }
         let Some((key, Entry { name, line, .. })) = settings.unused.pop_first() else { return Ok(task) };
@@ -269,6 +271,25 @@ impl Task {
             _ => {}
         }
     }
+}
+
+/// Whether a study generates worlds for several team sizes, and does not say whether they share a map.
+pub fn leaves_maps_open(file: &StudyFile) -> bool {
+    let has = |key: &str| file.task.iter().chain(&file.factors).any(|entry| entry.key() == key);
+    let has_sizes = file.factors.iter().any(|entry| entry.key() == "robots" && items(&entry.value).len() > 1);
+    has_sizes && (has("example") || has("generator")) && !has(SAME_MAP)
+}
+
+/// Writes the default into the study, so that its folder says which maps its runs have.
+pub(super) fn share_map(file: &mut StudyFile) {
+    file.task.push(Entry { name: SAME_MAP.into(), value: true.into(), line: 1 });
+}
+
+/// Whether a study's shared map is for a larger team than any of an `earlier` form of the study.
+pub fn outgrows_map(file: &StudyFile, earlier: &StudyFile) -> bool {
+    let is_shared =
+        file.task.iter().any(|entry| entry.key() == SAME_MAP && entry.value.as_bool() == Some(true));
+    is_shared && largest_team(file) > largest_team(earlier)
 }
 
 /// The highest level of the factor `robots`, or 0 without that factor.

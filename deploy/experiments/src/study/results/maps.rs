@@ -22,7 +22,8 @@ pub fn of_team_size(design: &Design, measurements: &Measurements) -> Option<Stri
         let (more_robots, other_places) = sizes.iter().rfind(|(_, other)| *other != places)?;
         Some(format!(
             "The size of the map varies with the factor `robots`, from {places} places for {robots} robots to \
-             {other_places} for {more_robots}. To use one map for all team sizes, set `same_map = true` under [task]."
+             {other_places} for {more_robots}. To use one map for all team sizes, set `same_map = true` under [task], \
+             and choose another folder."
         ))
     })
 }

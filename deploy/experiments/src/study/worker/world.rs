@@ -33,7 +33,9 @@ pub fn write(subject: &Subject) -> Result<(), Failure> {
     std::fs::create_dir(&name).map_err(|e| Failure::io("create", &name, &e))?;
     match &subject.task.source {
         Source::Example { name: example, robots, goals } => {
-            example.parse::<Shipped>().map_err(Failure::bad_input)?.write(&name, *robots, *goals, seed)?;
+            let team = subject.task.first_robots.unwrap_or(*robots);
+            let example = example.parse::<Shipped>().map_err(Failure::bad_input)?;
+            example.write_for_team(&name, *robots, team, *goals, seed)?;
         }
         Source::Map(map) => drop(import(Path::new(&map.file), &name, &options(map, seed))?),
         Source::Site(file) => drop(lamma_site::generate(Path::new(file), &name)?),
