@@ -29,7 +29,8 @@ const PACKAGE: &[(&str, &str)] = package![
     "_socket.py",
     "_study.py",
     "_team.py",
-    "_watchdog.py"
+    "_watchdog.py",
+    "_world_copies.py"
 ];
 
 const EXAMPLES: [(&str, &str); 2] = [
