@@ -11,9 +11,10 @@ use std::sync::Mutex;
 
 use lamma_domains::seed::Seed;
 use lamma_machine::machine::Recovery;
-use lamma_planning::mission::result::{Deviation, DeviationCode};
+use lamma_planning::mission::result::Deviation;
 use lamma_protocol::counted;
 use lamma_team::error::Failure;
+use lamma_team::fault::Robots;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
 use lamma_team::fault::sweep::{Course, never};
 use lamma_team::inject::Arrivals;
@@ -132,6 +133,20 @@ pub struct Run<'a> {
     pub twin: &'a Twin,
     /// The result.
     pub tried: &'a Tried,
+    /// Whether its makespan shows what its faults have cost.
+    pub(super) is_priced: bool,
+}
+
+impl Run<'_> {
+    /// The makespan for tables and figures. None if the mission was not completed, or a fault followed the wall clock.
+    pub fn makespan(&self) -> Option<f64> {
+        self.tried.score.completed_in().filter(|_| self.is_priced)
+    }
+
+    /// How many milliseconds longer than the clean run it took to complete the mission.
+    pub(super) fn extra_ms(&self) -> Option<f64> {
+        self.tried.score.verdict.is_kept().then_some(self.tried.took_ms - self.twin.took_ms)
+    }
 }
 
 /// The faults of a run in one line.
@@ -178,12 +193,13 @@ impl Plan {
                 eprintln!("warning: `{}` does not apply to any of the tasks", arm.join(" + "));
             }
             for (subject, lines) in subjects {
-                let team = Course::unknown(subject.spec.source.robot_names());
+                let team = Robots::of(&subject.spec.source);
+                let course = Course::unknown(subject.spec.source.robot_names());
                 let mut inject = Vec::new();
                 for line in lines {
                     // The caller has split lists of values into separate arms (`sweep::lists`). What `each` and `every`
                     // expand to differs only in valid robots and steps, so checking the first fault is enough.
-                    let runs = team.faults(line, 0, &[]).map_err(Failure::bad_input)?;
+                    let runs = course.faults(line, &team, 0, &[]).map_err(Failure::bad_input)?;
                     inject.extend(runs.into_iter().take(1).flatten());
                 }
                 let spec = RunSpec { inject, ..subject.spec.clone() };
@@ -253,6 +269,7 @@ impl Plan {
     /// Expands the arms into cases, using the steps of the clean runs.
     pub fn cases(&self, pairs: &[Pair]) -> Result<Vec<Case>, Failure> {
         let worlds = self.worlds(pairs)?;
+        let teams = Vec::from_iter(self.subjects.iter().map(|subject| Robots::of(&subject.spec.source)));
         let mut cases = Vec::new();
         for (arm, lines) in self.arms.iter().enumerate() {
             for (index, pair) in pairs.iter().enumerate() {
@@ -263,8 +280,10 @@ impl Plan {
                 let mut together: Vec<Vec<Fault>> = vec![Vec::new()];
                 for line in lines {
                     for earlier in std::mem::take(&mut together) {
-                        let choices =
-                            twin.course.faults(line, pair.seed, &earlier).map_err(Failure::bad_input)?;
+                        let choices = twin
+                            .course
+                            .faults(line, &teams[pair.subject], pair.seed, &earlier)
+                            .map_err(Failure::bad_input)?;
                         together.extend(choices.into_iter().map(|choice| [earlier.clone(), choice].concat()));
                         within_limit((cases.len() + together.len()) * self.policies.len())?;
                     }
@@ -438,9 +457,19 @@ impl Experiment {
             let case = &self.cases[*i];
             let pair = &self.pairs[case.pair];
             (i * policies.len() + 1..).zip(policies.iter().zip(tried)).filter_map(
-                move |(number, (recovery, Judged { tried, .. }))| {
+                move |(number, (recovery, judged))| {
                     let (task, twin) = (&subjects[pair.subject].name, pair.twin.as_ref().ok()?);
-                    Some(Run { number, task, seed: pair.seed, recovery: *recovery, case, twin, tried })
+                    let (tried, is_priced) = (&judged.tried, judged.is_priced());
+                    Some(Run {
+                        number,
+                        task,
+                        seed: pair.seed,
+                        recovery: *recovery,
+                        case,
+                        twin,
+                        tried,
+                        is_priced,
+                    })
                 },
             )
         })
@@ -466,11 +495,6 @@ impl Experiment {
     /// The deviations of the run with that number.
     pub(super) fn deviations(&self, number: usize) -> &[Deviation] {
         self.judged(number).map_or(&[], |judged| &judged.deviations)
-    }
-
-    /// Whether the makespan of a run shows what its faults have cost.
-    pub(super) fn is_priced(&self, run: &Run<'_>) -> bool {
-        self.deviations(run.number).iter().all(|it| it.code != DeviationCode::WallClockFault)
     }
 
     fn judged(&self, number: usize) -> Option<&Judged> {

@@ -16,18 +16,20 @@ use std::path::Path;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Blow, Fault, Weather};
-use lamma_team::fault::sweep::Course;
+use lamma_team::fault::sweep::samples;
 use lamma_team::inject::Arrivals;
 use lamma_team::text::plain;
 use serde::{Deserialize, Serialize};
 
 pub use self::factor::RunOption;
 use self::factor::{ARRIVALS, Factor, LENGTHENING, Levels, Method, draws_events};
-use self::file::{Entry, StudyFile, key_of};
+pub(super) use self::file::StudyFile;
+use self::file::{Entry, key_of};
 pub use self::measures::RUN;
 use self::placeholders::filled_options;
 use self::task::{Source, Task};
 use super::quantities::{FURTHER, is_column};
+use super::stored;
 use crate::bench::suite;
 use crate::engine::inputs::Inputs;
 use crate::engine::runs::{Cell, Dimension};
@@ -95,9 +97,13 @@ fn too_many(file: &StudyFile) -> Failure {
 }
 
 impl Design {
-    /// Reads a study. Factors and methods may use these options of `lamma run`.
-    pub fn read(path: &Path, options: &[RunOption]) -> Result<Design, Failure> {
-        Design::of(StudyFile::read(path)?, options)
+    /// Reads a study whose results go to `out`. Factors and methods may use these options of `lamma run`.
+    pub fn read(path: &Path, out: Option<&Path>, options: &[RunOption]) -> Result<Design, Failure> {
+        let mut file = StudyFile::read(path)?;
+        if task::leaves_maps_open(&file) && !stored::has_a_map_for_each_size(&file, out) {
+            task::share_map(&mut file);
+        }
+        Design::of(file, options)
     }
 
     #[cfg(test)]
@@ -374,14 +380,15 @@ impl Design {
 
     /// Whether its question is one of time on the clock: it compares transports, or has faults that follow the clock.
     pub fn measures_time(&self) -> bool {
-        self.buses().len() > 1 || self.sample_faults().any(|fault| fault.time().is_none())
+        self.buses().len() > 1
+            || self.has_bus_faults()
+            || self.sample_faults().any(|fault| fault.time().is_none())
     }
 
     /// A draw of each line of faults. Neither the team nor the seed changes a fault's kind, or the kind of its moment.
     fn sample_faults(&self) -> impl Iterator<Item = Fault> {
-        let (course, lines) = (Course::unknown(["robot"]), self.faults().0.into_iter().flatten());
         // A wrong line is refused when the study is checked.
-        lines.flat_map(move |line| course.faults(&line, 0, &[]).unwrap_or_default().concat())
+        self.faults().0.into_iter().flatten().flat_map(|line| samples(&line))
     }
 
     /// Whether some of its runs kill a robot or change the world at a step.
@@ -391,12 +398,7 @@ impl Design {
         })
     }
 
-    /// Whether some of its runs lose, delay or garble messages.
-    pub(super) fn has_message_faults(&self) -> bool {
-        self.sample_faults().any(|fault| matches!(fault, Fault::Link(..))) || self.has_bus_faults()
-    }
-
-    /// Whether the seed draws the messages that those faults hit.
+    /// Whether the seed draws the messages that its runs lose, delay or garble.
     pub(super) fn has_drawn_messages(&self) -> bool {
         let is_drawn = |weather: Weather| weather != Weather::Cut && !weather.is_calm();
         self.sample_faults().any(|it| matches!(it, Fault::Link(_, weather, ..) if is_drawn(weather)))
