@@ -236,8 +236,10 @@ impl Market<'_> {
     fn ask_allocator(&self, mut jobs: BTreeMap<usize, OpenJob>, mut catalogue: Option<&mut Catalogue<'_>>) {
         jobs.retain(|_, job| !job.bids.is_empty());
         let offered = BTreeSet::from_iter(jobs.keys().copied());
+        let required = self.required_lots();
         for (&lot, job) in &mut jobs {
             job.after = self.awaited_by(lot).filter(|other| offered.contains(other)).map(job_id).collect();
+            job.reward = (!required.contains(&lot)).then(|| self.task.worth(&self.task.lots[lot]).reward);
         }
         let Some(allocator) = &self.request.allocator else { return };
         if jobs.is_empty() || self.exchange.failure().is_some() {
@@ -281,6 +283,18 @@ impl Market<'_> {
         }
     }
 
+    /// The lots that are not optional, and all that must come before one of them.
+    fn required_lots(&self) -> BTreeSet<usize> {
+        let lots = &self.task.lots;
+        let mut open =
+            Vec::from_iter((0..lots.len()).filter(|&lot| !self.task.worth(&lots[lot]).is_optional));
+        let mut required = BTreeSet::from_iter(open.iter().copied());
+        while let Some(lot) = open.pop() {
+            open.extend(self.awaited_by(lot).filter(|&earlier| required.insert(earlier)));
+        }
+        required
+    }
+
     /// `bids` has the time that each member would take.
     fn open_job(&self, lot: usize, bids: BTreeMap<usize, f64>) -> OpenJob {
         let subgoal = &self.request.subgoals[self.task.lots[lot].subgoal];
@@ -289,7 +303,7 @@ impl Market<'_> {
             carried: false,
             after: Vec::new(),
             seats: Vec::new(),
-            reward: Some(self.task.worth(&self.task.lots[lot]).reward).filter(|reward| *reward > 0.0),
+            reward: None,
             id: job_id(lot),
             goal: self.task.lots[lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
             bids: bids
