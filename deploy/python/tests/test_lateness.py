@@ -5,9 +5,8 @@ import json
 import threading
 
 import pytest
-from support import HANG, eventually, lamma, serve
-
 from lamma import Executor, Team
+from support import HANG, eventually, lamma, serve
 
 WARD = {
     "places": {"base": [0, 0], "mill": [100, 0], "barn": [110, 0]},

@@ -15,8 +15,8 @@ use crate::problem::{NEVER, Time};
 use crate::schedule::{NoSchedule, Schedule};
 
 /// The default work for a hundred jobs, in nodes of a pass over the list, and how it grows with the jobs.
-const WORK: f64 = 1.5e8;
-const GROWTH: f64 = 0.85;
+const WORK: f64 = 1.15e8;
+const GROWTH: f64 = 0.72;
 /// It grows no further than this, since a larger timetable is also slower to pass over.
 const MOST_WORK: f64 = 1e9;
 /// A cooling has at most so many rounds for each pair of jobs. A small project gets several coolings instead of a long one.
