@@ -26,7 +26,7 @@ pub struct ScheduledStep {
     /// What else it waits for.
     #[serde(default)]
     pub waits: Waits,
-    /// Its action, which names the robots that set its pace. Schedules of earlier releases lack it.
+    /// Its action, which names the robots that set its pace.  A stored schedule may lack it.
     #[serde(default)]
     pub act: Option<Act>,
 }

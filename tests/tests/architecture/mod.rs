@@ -130,6 +130,7 @@ const TOP: &[&str] = &["agents", "coordinator", "shared", "domains", "tests", "d
 /// Parts of a machine's crate that run as jobs, beside the machine. Only they may watch a search's time limit.
 const JOBS: &[&str] = &[
     "coordinator/planning/src/auction/",
+    "coordinator/planning/src/central/",
     "coordinator/planning/src/operations/",
     "coordinator/planning/src/optimise/",
     "coordinator/planning/src/plan/time_limit.rs",

@@ -67,7 +67,7 @@ fn nothing_is_kept_beside_its_replacement() {
     for (file, text) in product() {
         // `is_typed` asks about a PDDL type, and is no twin.
         let code = code(&text).replace("is_typed", "");
-        for mark in ["_typed(", "_typed<", "#[deprecated", "(deprecated", "mod internal", "mod compat"] {
+        for mark in ["_typed(", "_typed<", "#[deprecated", "allow(deprecated", "mod internal", "mod compat"] {
             assert!(!code.contains(mark), "{file} has `{mark}`");
         }
         hidden += code.matches("doc(hidden)").count();

@@ -58,7 +58,7 @@ pub(super) enum Entry {
         /// Replay must refuse this request again, and not lend the skill as it does for older records.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         withheld: bool,
-        /// Why the step was known to end too late. Earlier releases began such a step, and so does their replay.
+        /// Why the step was known to end too late. Replay begins a step without this, as it was begun then.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         lateness: Option<String>,
     },

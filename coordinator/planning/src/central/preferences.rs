@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use lamma_pddl::Hints;
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{
-    GroundLimits, Limits, Outcome, PlanSteps, SearchOptions, Snapshot, TimedStep, Valid, ground, solve,
-    solve_anytime,
+    Countdown, GroundLimits, Limits, Outcome, PlanSteps, SearchOptions, Snapshot, TimedStep, Valid, ground,
+    solve, solve_anytime,
 };
 
 use super::constrained_task::{ConstrainedTask, Occupancy, SearchTask};
@@ -59,7 +59,7 @@ pub fn choose(task: &ConstrainedTask<'_>, time: Duration, better: &mut dyn FnMut
         task,
         is_exhaustive: open.len() <= EXHAUSTIVE,
         worthwhile,
-        deadline: Instant::now().checked_add(time),
+        countdown: Countdown::from(time),
         work_left: ALL_SEARCHES,
         tried: BTreeSet::new(),
         decided: none.clone(),
@@ -97,7 +97,7 @@ struct Chooser<'a> {
     task: &'a ConstrainedTask<'a>,
     worthwhile: Vec<bool>,
     is_exhaustive: bool,
-    deadline: Option<Instant>,
+    countdown: Countdown,
     work_left: u64,
     tried: BTreeSet<Vec<bool>>,
     /// The preferences of the sets whose search has ended with a plan or a proof.
@@ -125,7 +125,7 @@ impl Chooser<'_> {
 
     /// Plans for a set, and says whether that gives the best plan so far.
     fn improves(&mut self, kept: Vec<bool>) -> bool {
-        let time = self.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+        let time = self.countdown.left();
         if !self.tried.insert(kept.clone()) || self.work_left == 0 {
             return false;
         } else if time.is_some_and(|left| left.is_zero()) {
@@ -146,10 +146,10 @@ impl Chooser<'_> {
         if !timing.is_empty() {
             let task = self.task;
             let accepts = |steps: &[TimedStep]| task.accepts(steps);
-            let began = Instant::now();
+            let countdown = self.countdown;
             let outcome = Occupancy::new(&domain, &problem, &timing, &task.robots).search(|constraints| {
                 self.spend(expansions * per_state);
-                let time = limits.time.map(|time| time.saturating_sub(began.elapsed()));
+                let time = countdown.left();
                 let planner = TemporalPlanner::new(&domain, &problem, &timing).constraints(constraints);
                 planner.accepting(&accepts).plan(&Limits { time, ..limits }, &cancel)
             });

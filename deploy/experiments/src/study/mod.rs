@@ -8,6 +8,7 @@ mod folder;
 mod history;
 mod host;
 mod numbering;
+mod opening;
 mod provenance;
 mod quantities;
 mod repetition;

@@ -8,25 +8,15 @@
 //! | 0.1.9 | the measures of jobs | none, and they do not give the answer unasked |
 //! | 0.1.9 | `same_map` in a study of several team sizes | false |
 
-use std::path::Path;
-
-use super::design::StudyFile;
-use super::design::task::leaves_maps_open;
-use super::folder::STUDY;
-use super::history;
-
-/// Whether a study continues the folder `out`, or reproduces the folder that it is in, and that folder's runs have a map
-/// for each team size without saying so.
-pub(super) fn has_a_map_for_each_size(file: &StudyFile, out: Option<&Path>) -> bool {
-    let mut texts = out.map(history::texts).unwrap_or_default();
-    if texts.is_empty() && file.path.ends_with(STUDY) {
-        texts = history::texts(file.folder());
-    }
-    texts.iter().any(|text| StudyFile::parse(&file.path, text).is_ok_and(|it| leaves_maps_open(&it)))
-}
+use crate::fault::verdict::Verdict;
 
 /// The only release whose runs have no provenance.
 pub const FIRST_VERSION: &str = "0.1.6";
 
 /// The scripts of stored studies may print these names. Such a script keeps its column, as a factor does.
 pub const FREE_FOR_SCRIPTS: [&str; 4] = ["jobs_done", "job_share", "reward", "reward_share"];
+
+/// Up to release 0.1.9, a run with a fault on the wall clock could be `unharmed` by its makespan.
+pub(super) fn verdict(logged: Verdict, is_priced: bool) -> Verdict {
+    if logged == Verdict::Unharmed && !is_priced { Verdict::Recovered } else { logged }
+}

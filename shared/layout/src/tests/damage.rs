@@ -78,7 +78,7 @@ fn nesting_aliases_and_entities_are_bounded() {
     is_refused(
         format!("<model>{}{}</model>", "<a>".repeat(deep), "</a>".repeat(deep)),
         &options(),
-        "no lanes",
+        "too deeply nested",
     );
     is_refused("<!DOCTYPE model [<!ENTITY a \"b\">]><model>&a;</model>", &options(), "XML");
     let mut laughs = format!("levels:\n  a0: &a0 [{}]\n", "x".repeat(1000));

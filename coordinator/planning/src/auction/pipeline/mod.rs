@@ -17,6 +17,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
 use lamma_planner::Countdown;
+use lamma_structure::ALLOW_OVERLAPS;
 
 use super::bidding::exchange::{Course, Exchange, Stage};
 use super::bidding::local::OUT_OF_TIME;
@@ -290,7 +291,10 @@ fn allocate<'s, 'a: 's>(
                 Err(Failure::Final(end)) => return Err(end),
             }
         }
-        if let Some(why) = attempts.lateness {
+        if let Some(mut why) = attempts.lateness {
+            if attempts.why.contains(ALLOW_OVERLAPS) {
+                why = format!("{why}. A robot would have to do several steps at once: {ALLOW_OVERLAPS}");
+            }
             return Err(NoAllocation::GaveUp(why));
         }
         let timer = StageTimer::start();

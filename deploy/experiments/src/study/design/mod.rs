@@ -29,7 +29,6 @@ pub use self::measures::RUN;
 use self::placeholders::filled_options;
 use self::task::{Source, Task};
 use super::quantities::{FURTHER, is_column};
-use super::stored;
 use crate::bench::suite;
 use crate::engine::inputs::Inputs;
 use crate::engine::runs::{Cell, Dimension};
@@ -97,15 +96,6 @@ fn too_many(file: &StudyFile) -> Failure {
 }
 
 impl Design {
-    /// Reads a study whose results go to `out`. Factors and methods may use these options of `lamma run`.
-    pub fn read(path: &Path, out: Option<&Path>, options: &[RunOption]) -> Result<Design, Failure> {
-        let mut file = StudyFile::read(path)?;
-        if task::leaves_maps_open(&file) && !stored::has_a_map_for_each_size(&file, out) {
-            task::share_map(&mut file);
-        }
-        Design::of(file, options)
-    }
-
     #[cfg(test)]
     pub(super) fn parse(text: &str) -> Result<Design, Failure> {
         let options = [("bus", true), ("no-improve", false), ("seed", true)];
@@ -113,7 +103,7 @@ impl Design {
         Design::of(StudyFile::parse(Path::new("s.toml"), text)?, &options)
     }
 
-    fn of(mut file: StudyFile, options: &[RunOption]) -> Result<Design, Failure> {
+    pub(super) fn of(mut file: StudyFile, options: &[RunOption]) -> Result<Design, Failure> {
         let (inputs, warnings) = paths::localise(&mut file)?;
         Design::with_inputs(file, inputs, warnings, options)
     }

@@ -281,7 +281,7 @@ pub fn leaves_maps_open(file: &StudyFile) -> bool {
 }
 
 /// Writes the default into the study, so that its folder says which maps its runs have.
-pub(super) fn share_map(file: &mut StudyFile) {
+pub fn share_map(file: &mut StudyFile) {
     file.task.push(Entry { name: SAME_MAP.into(), value: true.into(), line: 1 });
 }
 

@@ -1,13 +1,7 @@
 //! What a study's answer says about runs that earlier releases have made.
 
 use super::table::{Finished, Measurements};
-use crate::fault::verdict::Verdict;
 use crate::study::design::Design;
-
-/// Up to release 0.1.9, a run with a fault on the wall clock could be `unharmed` by its makespan.
-pub(super) fn verdict(logged: Verdict, is_priced: bool) -> Verdict {
-    if logged == Verdict::Unharmed && !is_priced { Verdict::Recovered } else { logged }
-}
 
 /// Before release 0.1.8, an arrival or a fault held the whole team up. Such runs cannot be compared with later ones.
 pub(super) fn of_halts(design: &Design, runs: &[(usize, Finished)]) -> Option<String> {

@@ -12,7 +12,6 @@ use serde_json::json;
 
 use super::measures::with_level;
 use super::selection::Selection;
-use super::stored;
 use crate::engine::deviations::{self, RunRecord};
 use crate::engine::runs::{Run, RunTable, SAME_GOAL};
 use crate::fault::identity::case_of;
@@ -25,7 +24,7 @@ use crate::study::numbering::Numbering;
 use crate::study::provenance::Provenance;
 use crate::study::repetition::Repetition;
 use crate::study::script::Scores;
-use crate::study::stored::FIRST_VERSION;
+use crate::study::stored::{self, FIRST_VERSION};
 use crate::study::worker::case::Case;
 
 /// A run as the log holds it.
