@@ -128,5 +128,5 @@ class Rates(InWorlds):
         write_rooms(robots=4, places=8)
         self.ok("fault", "--world=site", "--fault=fail each at rate 0.5", "--fault=kill 50% at time 1", "--out=out", *QUICK)
         self.assertEqual([run["verdict"] for run in rows("out/runs.csv")], ["recovered"] * 2)
-        for fault in ["kill each at rate 1", "fail each at rate -1", "fail r9 at rate 1", "kill 120% at time 1"]:
+        for fault in ["pause each at rate 1", "fail each at rate -1", "fail r9 at rate 1", "kill 120% at time 1"]:
             self.assertEqual(lamma("run", "--world=site", f"--fault={fault}").returncode, 20)

@@ -114,10 +114,16 @@ impl Reasons<'_, '_, '_> {
         } else if goal.worth == Worth::IMPLIED && self.catalogue.has_recipe(job) {
             return Some(LeftOut::new(format!("no job that is done needs {name}"), false));
         }
-        let Some(cause) = self.first_cause(job) else { return self.own(job) };
-        let reason = self.given_up.get(&goals[cause].lot).cloned().or_else(|| self.own(cause));
-        let proved = reason.or_else(|| goal.worth.is_optional.then(LeftOut::default))?.proved;
-        let why = format!("{name} comes after {}, which is left out", task.job_name(&goals[cause].lot));
+        let is_optional = goal.worth.is_optional;
+        let Some(cause) = self.first_cause(job) else { return self.own(job, is_optional) };
+        let reason = self.given_up.get(&goals[cause].lot).cloned().or_else(|| self.own(cause, is_optional));
+        let LeftOut { why: root, proved, .. } = reason.or_else(|| is_optional.then(LeftOut::default))?;
+        let mut why = format!("{name} comes after {}, which is left out", task.job_name(&goals[cause].lot));
+        // The result does not list an implied job, so its reason is told here.
+        if goals[cause].worth == Worth::IMPLIED && !root.is_empty() {
+            why = format!("{why}: {root}");
+        }
+
         Some(LeftOut::new(why, proved))
     }
 
@@ -139,7 +145,8 @@ impl Reasons<'_, '_, '_> {
         cause
     }
 
-    fn own(&mut self, job: JobId) -> Option<LeftOut> {
+    /// A job's own reason. It is not optional if a required job comes after it.
+    fn own(&mut self, job: JobId, is_optional: bool) -> Option<LeftOut> {
         let (task, goal) = (&self.market.task, &self.catalogue.goals[job]);
         let (name, jobs) = (task.job_name(&goal.lot), task.jobs());
         let has_steps = self.catalogue.has_recipe(job) || self.without_time.contains(&job);
@@ -149,7 +156,7 @@ impl Reasons<'_, '_, '_> {
             } else {
                 format!("no robot has a plan for {name}")
             };
-            return (goal.worth.is_optional && !self.unfit.contains(&job)).then(|| LeftOut::new(why, false));
+            return (is_optional && !self.unfit.contains(&job)).then(|| LeftOut::new(why, false));
         };
         let (now, due) = (task.request.now, jobs.time_text(deadline.time));
         let nearest = self.catalogue.durations(job).into_iter().min_by(|a, b| a.1.total_cmp(&b.1));
@@ -172,7 +179,7 @@ impl Reasons<'_, '_, '_> {
             }
             None => "no robot is quick enough".to_owned(),
         };
-        let is_tried = !goal.worth.is_optional && self.proofs < MOST_PROOFS;
+        let is_tried = !is_optional && self.proofs < MOST_PROOFS;
         self.proofs += usize::from(is_tried);
         let proved = is_tried && cannot_end_in_time(task, &goal.lot, deadline);
         Some(LeftOut::new(format!("{name} cannot end by its deadline of {due}: {why}"), proved))

@@ -118,9 +118,21 @@ impl Coordinator {
                 .map(AgentId)
                 .find_map(|a| self.fleet.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
                 .unwrap_or_default();
-            self.finish(OutcomeKind::Infeasible, Some(format!("no robot is left ({why})")));
+            if self.has_only_rewards_left() {
+                self.finish(OutcomeKind::Success, None);
+            } else {
+                self.finish(OutcomeKind::Infeasible, Some(format!("no robot is left ({why})")));
+            }
         }
         nobody
+    }
+
+    /// Whether the run is under way, and all required jobs are done.
+    fn has_only_rewards_left(&self) -> bool {
+        let goal = self.mission.understanding.as_ref().map(|it| &it.goal);
+        self.has_timed_rewards()
+            && self.mission.first_plan.is_some()
+            && goal.is_some_and(|goal| self.judge(goal, &self.final_state()).1)
     }
 }
 
