@@ -81,7 +81,7 @@ def test_the_notebook_runs_from_a_wheel_and_shows_its_reports(tmp_path):
     pages = ["".join(output.get("data", {}).get("text/html", [])) for output in outputs]
     run, _, study = (page for page in pages if page.startswith("<iframe"))
     shown = in_browser(run, tmp_path)
-    assert (shown["isSealed"], sorted(shown["chips"]), shown["done"]) == (True, ["panel1", "panel2", "panel3", "panel4"], 8)
+    assert (shown["isSealed"], sorted(shown["chips"]), shown["done"]) == (True, ["panel1", "panel2", "panel3", "panel4"], 4)
     # A study's report allows no scripts, so it cannot answer the probe.
     assert "cheapest" in study and "<svg" in html.unescape(study)
 

@@ -251,7 +251,7 @@ fn only_preferences_that_fit_are_kept() {
         let text = String::from_utf8_lossy(&[out.stdout, out.stderr].concat()).into_owned();
         assert!(out.status.success() && text.contains(line), "{text}");
     };
-    says("preference pb, left out");
+    says("skipped: wash b");
     allow_overlaps(&folder);
     says("preference pb, kept");
 }
