@@ -5,7 +5,7 @@ use lamma_team::job_totals::JobTotals;
 use lamma_team::text::plain;
 
 use super::is_verbose;
-use super::summary::first;
+use super::listing::first;
 
 /// The totals, then the missed jobs and the skipped ones. Empty if the totals say no more than the outcome.
 pub(super) fn lines(result: &RunResult) -> Vec<String> {

@@ -1,6 +1,7 @@
 //! A run's progress and result as terminal text.
 
 mod jobs;
+mod listing;
 pub mod progress;
 pub mod question;
 pub mod show;

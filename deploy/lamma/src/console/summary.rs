@@ -9,11 +9,10 @@ use lamma_team::launch::Launched;
 use lamma_team::run::account::Account;
 use lamma_team::text::plain;
 
+use super::listing::{MOST_LISTED, first};
 use super::{is_verbose, show};
 
 const HEAD: Style = Style::new().bold();
-/// Of missing goals, of jobs that were not done, and of faults.
-const MOST_LISTED: usize = 4;
 const STEPS: &str = "the list of steps and more details";
 
 /// The outcome and figures, then what became of each injected fault.
@@ -84,12 +83,4 @@ pub fn summary(launched: &Launched, service: Option<(f64, f64)>) -> String {
         None => Ok(()),
     };
     out + &whereabouts(launched, STEPS)
-}
-
-pub(super) fn first(mut items: Vec<String>) -> Vec<String> {
-    if items.len() > MOST_LISTED + 1 {
-        let rest = items.split_off(MOST_LISTED).len();
-        items.push(format!("and {rest} more"));
-    }
-    items
 }

@@ -16,6 +16,6 @@ mod writing;
 pub use outage::{LONGEST_OUTAGE, Members, Onset, Outage};
 pub use rate::FailureRate;
 pub use reading::has_rate;
-pub use robots::Robots;
+pub use robots::{Kinds, RobotSource, Robots};
 pub use slowdown::Slowdown;
 pub use target::Target;

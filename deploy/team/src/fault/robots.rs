@@ -1,31 +1,33 @@
 //! The robots that a fault can name: one by its name, or several by their *kind*, which is a PDDL type or supertype.
 
 use std::cell::OnceCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use lamma_domains::nearest;
-use lamma_pddl::multi_agent::TeamTask;
-
-use crate::run::world::{World, WorldSource};
-
-/// The only kind in a household.
-const HOUSEHOLD_KIND: &str = "robot";
 
 /// Each kind in lower case, with its robots in roster order.
-type Kinds<'a> = BTreeMap<String, Vec<&'a str>>;
+pub type Kinds<'a> = BTreeMap<String, Vec<&'a str>>;
+
+/// What knows a team's robots.
+pub trait RobotSource {
+    /// In roster order.
+    fn names(&self) -> Vec<&str>;
+    /// This may parse a world.
+    fn kinds(&self) -> Kinds<'_>;
+}
 
 /// A team's robots with their kinds.
 pub struct Robots<'a> {
     names: Vec<&'a str>,
-    source: Option<&'a WorldSource>,
+    source: Option<&'a dyn RobotSource>,
     /// Read when a fault needs them, since that parses the world.
     kinds: OnceCell<Kinds<'a>>,
 }
 
 impl<'a> Robots<'a> {
     /// The robots of a run.
-    pub fn of(source: &'a WorldSource) -> Self {
-        Robots { names: source.robot_names(), source: Some(source), kinds: OnceCell::new() }
+    pub fn of(source: &'a dyn RobotSource) -> Self {
+        Robots { names: source.names(), source: Some(source), kinds: OnceCell::new() }
     }
 
     /// Robots without kinds.
@@ -92,29 +94,8 @@ impl<'a> Robots<'a> {
     }
 
     fn kinds(&self) -> &Kinds<'a> {
-        self.kinds.get_or_init(|| match self.source {
-            Some(WorldSource::Household(_)) => [(HOUSEHOLD_KIND.into(), self.names.clone())].into(),
-            // The run itself reports a world that cannot be read. The seed changes only households.
-            Some(source) if let Ok(World::Team(task)) = source.world(0) => kinds_in(&task, &self.names),
-            _ => Kinds::new(),
-        })
+        self.kinds.get_or_init(|| self.source.map(RobotSource::kinds).unwrap_or_default())
     }
-}
-
-fn kinds_in<'a>(task: &TeamTask, robots: &[&'a str]) -> Kinds<'a> {
-    let mut kinds = Kinds::new();
-    for robot in robots {
-        let objects = task.objects.iter().chain(&task.domain.constants);
-        let mut open = Vec::from_iter(objects.filter(|it| it.name == *robot).flat_map(|it| &it.types));
-        let mut seen = BTreeSet::new();
-        while let Some(kind) = open.pop() {
-            if *kind != "object" && seen.insert(kind) {
-                kinds.entry(kind.as_str().to_lowercase()).or_default().push(robot);
-                open.extend(task.domain.types.iter().filter(|it| it.name == *kind).flat_map(|it| &it.types));
-            }
-        }
-    }
-    kinds
 }
 
 fn plural(kind: &str) -> String {

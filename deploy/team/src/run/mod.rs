@@ -8,6 +8,7 @@ pub mod events;
 pub mod faults;
 pub mod folder;
 pub mod given_plan;
+mod kinds;
 mod last_world;
 pub mod members;
 pub mod output;

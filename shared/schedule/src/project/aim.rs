@@ -1,11 +1,12 @@
 //! What solutions and insertions are compared by.
 
-use super::choice::REFUSED;
 use super::model::Project;
 use super::timetable::Timetable;
 use crate::Random;
 use crate::problem::{NEVER, Time};
 
+/// No position is taken at this price or above.
+pub(super) const REFUSED: f64 = 1e20;
 /// The makespan alone has wide plateaus. The guide therefore mixes it with the 8-norm of all robots' ends, in this
 /// share, and adds the mean time on the way with the second weight.
 const PEAK: f64 = 0.15;

@@ -1,13 +1,12 @@
 //! The best position that an insertion has found so far.
 
+use super::aim::REFUSED;
 use super::gap::Gap;
 use crate::Random;
 use crate::problem::Time;
 
 /// The chance that a better position is overlooked, which varies the results of equal rounds.
 const BLINK: f64 = 0.03;
-/// No position is taken at this price or above.
-pub(super) const REFUSED: f64 = 1e20;
 
 /// Where a node is, relative to the one that is inserted.
 #[derive(Clone, Copy, PartialEq)]

@@ -3,8 +3,8 @@
 //! A node may go at any cut of the list, once its ancestors are moved before the cut and its descendants after it. The
 //! list then stays topological, so no insertion makes robots wait for each other in a circle.
 
-use super::aim::Prices;
-use super::choice::{Choice, REFUSED, Side};
+use super::aim::{Prices, REFUSED};
+use super::choice::{Choice, Side};
 use super::crew::Sweep;
 use super::gap::{Gap, Pricer, Span};
 use super::model::{Fit, Project, Variant};

@@ -6,7 +6,6 @@ use super::insertion::Inserter;
 use super::kept::{Kept, of_initial_routes, of_schedule};
 use super::model::Project;
 use super::ruin::{Order, Ruin};
-use super::selection::Tier;
 use super::timetable::{Preference, Slot, Timetable};
 use crate::Random;
 use crate::effort::Effort;
@@ -39,6 +38,13 @@ const HOT: f64 = 0.18;
 const COLD: f64 = 0.035;
 /// Rounds between two looks at whether to stop.
 pub(super) const STOP_INTERVAL: u64 = 16;
+
+/// The jobs that a selection may add.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Tier {
+    Required,
+    All,
+}
 
 pub(super) struct Search<'a> {
     pub project: &'a Project<'a>,

@@ -5,7 +5,7 @@
 
 use super::aim::Prices;
 use super::model::Project;
-use super::search::{STOP_INTERVAL, Search};
+use super::search::{STOP_INTERVAL, Search, Tier};
 use super::timetable::Timetable;
 use crate::ids::JobId;
 use crate::problem::{Loss, Time, Worth};
@@ -22,13 +22,6 @@ const ROOM: f64 = 0.3;
 /// The most jobs that are left out and get a try in a round. Each is the nearest to a removed job of so many drawn ones.
 const MOST_OFFERED: usize = 12;
 const DRAWN: usize = 4;
-
-/// The jobs that a selection may add.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Tier {
-    Required,
-    All,
-}
 
 /// What is chosen among, and the buffers of a round.
 #[derive(Default)]

@@ -1,15 +1,9 @@
 //! What a site's problem asks for: its required jobs, the robots' final places, and a preference for each reward.
 
+use super::pddl::Goal;
 use super::symbols::Symbols;
 use super::work::result;
 use crate::site::{Robot, Site};
-
-#[derive(Default)]
-pub(super) struct Goal {
-    pub parts: Vec<String>,
-    /// The terms of the metric, whose sum is the reward that a plan forgoes.
-    pub penalties: Vec<String>,
-}
 
 pub(super) fn final_place(site: &Site, robot: &Robot) -> Option<String> {
     Some(format!("(robot-at {} {})", robot.label.name, site.place_name(robot.end?)))

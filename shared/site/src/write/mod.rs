@@ -12,8 +12,8 @@ use std::path::Path;
 
 use lamma_world::domain_files;
 
-use self::goal::{Goal, final_place};
-use self::pddl::Pddl;
+use self::goal::final_place;
+use self::pddl::{Goal, Pddl};
 use self::symbols::Symbols;
 use self::work::{ON_LOST, WorkWriter};
 use crate::moves::Network;

@@ -5,8 +5,6 @@ use std::fmt::Write;
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::goal::Goal;
-
 const LINE_WIDTH: usize = 110;
 const METRIC: &str = "\n  ; The reward of the optional jobs that are left out.\n  (:metric minimize";
 
@@ -20,6 +18,13 @@ pub(super) struct Pddl {
     init: IndexMap<String, Vec<String>>,
     /// The objects that actions name, which must be constants of the domain.
     pub constants: BTreeSet<String>,
+}
+
+#[derive(Default)]
+pub(super) struct Goal {
+    pub parts: Vec<String>,
+    /// The terms of the metric, whose sum is the reward that a plan forgoes.
+    pub penalties: Vec<String>,
 }
 
 /// A durative action. Its conditions and effects include their `at start`, `over all` or `at end`.
