@@ -61,23 +61,6 @@ impl Record<'_> {
     }
 }
 
-/// The text of a file: UTF-8, or what Windows calls Unicode; the mark at its start is left out.
-pub fn decode(bytes: &[u8]) -> Result<String, String> {
-    let utf_16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes.as_chunks::<2>().0.iter().map(|pair| unit([pair[0], pair[1]])).collect();
-        String::from_utf16(&units).map_err(|_| "is not valid Unicode text: save it as UTF-8".to_string())
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf_16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf_16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] => decode(rest),
-        _ => std::str::from_utf8(bytes).map(str::to_string).map_err(|error| {
-            let line = 1 + bytes[..error.valid_up_to()].iter().filter(|b| **b == b'\n').count();
-            format!("line {line} is not UTF-8: save the file as UTF-8")
-        }),
-    }
-}
-
 /// The records of a text, in order. Commas between them and brackets around them are passed over.
 pub fn records(text: &str) -> Vec<Record<'_>> {
     let mut found = Vec::new();
@@ -244,17 +227,5 @@ mod tests {
         let found = records(&"{\"a\":[\n".repeat(30_000)).len();
         println!("{found} records in {:?}", start.elapsed());
         assert_eq!(found, 30_000);
-    }
-
-    #[test]
-    fn files_from_windows_are_text() {
-        let utf_16 = |unit: fn(u16) -> [u8; 2]| -> Vec<u8> {
-            "\u{feff}caf\u{e9}".encode_utf16().flat_map(unit).collect()
-        };
-        for bytes in [utf_16(u16::to_le_bytes), utf_16(u16::to_be_bytes), b"\xef\xbb\xbfcaf\xc3\xa9".to_vec()]
-        {
-            assert_eq!(decode(&bytes).unwrap(), "caf\u{e9}");
-        }
-        assert_eq!(decode(b"a\nb\xe9").unwrap_err(), "line 2 is not UTF-8: save the file as UTF-8");
     }
 }

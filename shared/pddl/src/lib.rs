@@ -45,7 +45,7 @@ pub use constraints::{
 };
 pub use diagnostic::{Diagnostic, Parsed, Report, Severity};
 pub use durative::{DurativeAction, TimedDomain};
-pub use encoding::decode;
+pub use encoding::{decode, decode_as, read_text};
 pub use formula::{Objects, State, all, any, ground, normalised, not, reads, substitute, terms, with_object};
 pub use hidden::{Assumption, Hidden, HiddenPredicate, Prior, marked, marker};
 pub use name::{Name, Span};
@@ -55,5 +55,6 @@ pub use parse::{
 pub use parse::{
     parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect, without_constraints,
 };
+pub use sexpr::MAX_TOKENS;
 pub use source::Source;
 pub use timing::{TimedLiteral, TimedProblem, Timing};

@@ -7,7 +7,8 @@ use crate::source::{MAX_SOURCE_BYTES, Source};
 
 const MAX_NESTING: usize = 256;
 const MAX_WORD_BYTES: usize = 1024;
-pub(crate) const MAX_TOKENS: usize = 8 << 20;
+/// The most words and lists in one text.
+pub const MAX_TOKENS: usize = 8 << 20;
 
 /// A word or a list.
 #[derive(Debug)]

@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::encoding::decode;
+use crate::encoding::decode_lossy;
 
 /// The longest text that is read: 64 MiB.
 pub const MAX_SOURCE_BYTES: usize = 64 << 20;
@@ -28,7 +28,7 @@ impl Source {
     /// Bytes of any encoding: UTF-8, or UTF-16 with its mark in front. What is neither becomes U+FFFD: harmless in a
     /// comment, an error in a name.
     pub fn from_bytes(name: impl AsRef<str>, bytes: &[u8]) -> Self {
-        let mut text = decode(bytes);
+        let (mut text, _) = decode_lossy(bytes, encoding_rs::UTF_8);
         // What web pages and word processors have for a space.
         if text.contains('\u{a0}') {
             text = text.replace('\u{a0}', " ").into();
@@ -83,7 +83,7 @@ mod tests {
         };
         for bytes in [text.as_bytes().to_vec(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
             assert_eq!(&*Source::from_bytes("x", &bytes).text, "(a b)\r\n");
-            assert_eq!(decode(&bytes), text);
+            assert_eq!(crate::encoding::decode(&bytes).unwrap(), text);
         }
         assert_eq!(&*Source::from_bytes("x", b"; a\r(b)\r").text, "; a\n(b)\n");
     }

@@ -48,7 +48,7 @@ fn a_broken_layout_is_refused_by_the_place_that_is_wrong() {
         is_refused(edited(text, &[(old, new)]), &options(), expected);
     }
     let latin_1 = Vec::from_iter(HALL.bytes().map(|byte| if byte == b'G' { 0xdc } else { byte }));
-    is_refused(latin_1, &options(), "not valid UTF-8");
+    is_refused(latin_1, &options(), "line 10 is not UTF-8");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use super::{Formula, metric};
 use crate::ast::{Condition, Metric};
 use crate::durative::{Moment, TimedDomain};
 use crate::name::Name;
-use crate::timing::TimedProblem;
+use crate::timing::{TimedProblem, Timing};
 
 /// A domain with its constraints.
 #[derive(Clone, Debug, PartialEq)]
@@ -97,6 +97,17 @@ impl TaskConstraints {
             && self.in_actions.is_empty()
             && self.formulas.iter().flat_map(Formula::preferences).all(is_reward)
             && self.metric_with([]).is_some_and(|metric| metric.expression.functions().is_empty())
+    }
+
+    /// Whether the scheduler chooses among the preferences. It never lets a robot's steps overlap, so its choice is not the
+    /// best in a world that allows that.
+    pub fn has_scheduled_rewards(&self, timing: &Timing) -> bool {
+        !timing.overlapping_steps && self.has_only_rewards()
+    }
+
+    /// Whether they are also the rewards of jobs with durations, so that no other search weighs them.
+    pub fn has_timed_rewards(&self, timing: &Timing) -> bool {
+        !timing.is_empty() && self.has_scheduled_rewards(timing)
     }
 
     /// The plain metric of the plans with these violations.
