@@ -45,11 +45,11 @@ impl Label {
         (arrived.time <= NEVER && (leg.energy == 0.0 || arrived.charge >= -TOLERANCE)).then_some(arrived)
     }
 
-    fn visit(self, network: &Network, operation: &Operation) -> Option<Label> {
+    fn visit(self, network: &Network, operation: &Operation, latest: Time) -> Option<Label> {
         let arrived = self.travel(network, operation.site)?;
         let start = arrived.time.max(operation.earliest);
         let charged = operation.least_charge == 0.0 || arrived.charge >= operation.least_charge - TOLERANCE;
-        (start <= operation.latest && charged).then(|| Label {
+        (start <= latest && charged).then(|| Label {
             at: resolve(operation.exit, arrived.at),
             time: start + operation.duration,
             cost: arrived.cost + operation.cost + operation.urgency * (start + operation.duration) as f64,
@@ -88,20 +88,20 @@ fn to_charger(network: &Network, at: Site) -> f64 {
 /// The best recharging for a route, with at most two chargers between two operations.
 pub(crate) fn plan(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Planned {
     let specs = operations.iter().map(|&number| &model.operations[number].spec);
-    let label = || label_route(model.problem, robot, specs);
+    let label = || label_route(model.problem, robot, specs.map(|spec| (spec, spec.latest)));
     model.recharging.borrow_mut().get_or_insert_with(robot, operations, label)
 }
 
-/// [`plan`] without a cache.
+/// [`plan`] without a cache, for operations with their latest starts.
 pub(crate) fn label_route<'a>(
     problem: &Problem,
     robot: RobotId,
-    mut operations: impl ExactSizeIterator<Item = &'a Operation>,
+    mut operations: impl ExactSizeIterator<Item = (&'a Operation, Time)>,
 ) -> Planned {
     let (spec, count) = (&problem.robots[robot], operations.len());
     let network = &problem.networks[spec.network];
     let value = |label: &Label| label.cost + problem.makespan_weight * label.time as f64;
-    let end = Operation { latest: spec.horizon, ..Operation::at(spec.end, 0) };
+    let end = Operation::at(spec.end, 0);
     let first_spare = spec.spare.min(spec.charge - to_charger(network, spec.start));
     let mut search = Search {
         network,
@@ -115,9 +115,9 @@ pub(crate) fn label_route<'a>(
     let mut next: Vec<Label> = Vec::with_capacity(MOST_LABELS + USUAL_RECHARGES);
     labels.push(Label { at: spec.start, time: spec.ready, cost: 0.0, charge: spec.charge, last: None });
     for before in 0..=count {
-        let operation = operations.next().unwrap_or(&end);
+        let (operation, latest) = operations.next().unwrap_or((&end, spec.horizon));
         let arrives = |label: &Label| {
-            let done = label.visit(network, operation)?;
+            let done = label.visit(network, operation, latest)?;
             let is_last = before == count;
             (!is_last || done.charge.max(0.0) + TOLERANCE >= reserve(problem, robot, done.at)).then_some(done)
         };

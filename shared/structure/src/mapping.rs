@@ -165,7 +165,11 @@ impl<'a> Mapper<'a> {
                 .iter()
                 .map(|gate: &Literal| Literal { atom: personal(&gate.atom, &robot.name), ..*gate });
             let open = gates.fold(vec![Interval::ALWAYS], |open, gate| {
-                Interval::intersect(&open, &self.windows.holding(&gate))
+                let is_over = !self.windows.changes(&gate.atom)
+                    && world.state.facts.contains(&gate.atom) != gate.holds
+                    && world.timing.literals.iter().any(|timed| timed.atom == gate.atom)
+                    && !self.map.roles.can_make(&gate.atom.predicate, gate.holds);
+                if is_over { Vec::new() } else { Interval::intersect(&open, &self.windows.holding(&gate)) }
             });
             let hull = open
                 .first()

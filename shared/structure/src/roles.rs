@@ -190,7 +190,7 @@ impl Roles {
     }
 
     /// Whether some action gives a fact of this predicate this value for good.
-    pub(crate) fn can_make(&self, predicate: &Name, value: bool) -> bool {
+    pub fn can_make(&self, predicate: &Name, value: bool) -> bool {
         if value { self.added.contains(predicate) } else { self.deleted.contains(predicate) }
     }
 

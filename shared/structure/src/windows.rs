@@ -65,7 +65,7 @@ impl Windows {
     }
 
     /// When a literal holds, without the ticks at which it changes.
-    pub(crate) fn holding(&self, literal: &Literal) -> Vec<Interval> {
+    pub fn holding(&self, literal: &Literal) -> Vec<Interval> {
         let Some((now, changes)) = self.changes.get(&literal.atom) else { return vec![Interval::ALWAYS] };
         // Where timed literals only ever take it away, an action has to bring it about.
         let is_given = changes.iter().any(|change| change.1 == literal.holds);
@@ -82,10 +82,19 @@ impl Windows {
         intervals
     }
 
-    /// When a step of this duration can start.
-    pub fn starts(&self, world: &World<'_>, action: &GroundAction, duration: Time) -> Vec<Interval> {
+    /// When a step of this duration can start, by the timed facts that count.
+    pub fn starts(
+        &self,
+        world: &World<'_>,
+        action: &GroundAction,
+        duration: Time,
+        counts: impl Fn(&GroundAtom) -> bool,
+    ) -> Vec<Interval> {
         let mut starts = vec![Interval::ALWAYS];
         let mut restrict = |literal: &Literal, first: Time, last: Time| {
+            if !self.changes(&literal.atom) || !counts(&literal.atom) {
+                return;
+            }
             let holding = self.holding(literal).into_iter();
             let shifted = holding
                 .map(|interval| Interval { from: interval.from - first, until: interval.until - last });

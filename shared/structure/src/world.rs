@@ -154,7 +154,8 @@ impl<'a> World<'a> {
     pub fn ticks(&self, action: &GroundAction, state: &WorldState) -> Option<Time> {
         let is_durative = self.action(&action.act.action)?.duration.is_some();
         let units = action.duration.value(&state.values).ok().filter(|units| units.is_finite())?;
-        let pace = action.act.args.first().and_then(|actor| self.paces.get(actor)).unwrap_or(&1.0);
+        // A crew works at the pace of its slowest member.
+        let pace = action.act.args.iter().filter_map(|arg| self.paces.get(arg)).fold(1.0, |a, &b| b.max(a));
         let ticks = self.clock.ticks(units * pace).max(1);
         Some(match (self.timing.is_empty(), is_durative) {
             (true, _) => ticks,

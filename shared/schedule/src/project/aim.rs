@@ -25,16 +25,21 @@ const MOST_SQUARINGS: usize = 4;
 const OVER_THE_CAP: f64 = 2.0;
 /// The most that a tick of a job's end counts for in a selection, in ticks of travel.
 const EARLY_END: f64 = 0.3;
+/// Steps take longer than planned, so a job should end this share of the time before its deadline. If all jobs ended just in
+/// time, polishing would count that as so many times the travel.
+const CUSHION: f64 = 0.3;
+const TIGHTNESS: f64 = 2.0;
 
 #[derive(Clone, Copy)]
 pub(super) enum Aim {
     Makespan,
-    /// A sum of the distance and the weighted ends of the nodes, within a cap on the makespan.
+    /// A sum of the distance, the weighted ends of the nodes and their lack of slack, within a cap on the makespan.
     Sum {
         per_distance: f64,
         per_end: f64,
         per_makespan: f64,
         per_lateness: f64,
+        per_tightness: f64,
         cap: Time,
     },
 }
@@ -63,6 +68,16 @@ fn distance(project: &Project<'_>, timetable: &Timetable) -> f64 {
     sum
 }
 
+/// The sum over the nodes with deadlines: 1 for one that ends just in time, and 0 for one that has its cushion.
+fn tightness(project: &Project<'_>, timetable: &Timetable) -> f64 {
+    let mut sum = 0.0;
+    for slot in timetable.slots[..project.nodes.len()].iter().filter(|slot| slot.due < NEVER) {
+        let lack = 1.0 - (slot.due - slot.end).max(0) as f64 / (CUSHION * slot.due.max(1) as f64);
+        sum += lack.max(0.0).powi(2);
+    }
+    sum
+}
+
 impl Aim {
     /// The aim of a project whose jobs are urgent.
     pub(crate) fn service(project: &Project<'_>) -> Aim {
@@ -73,18 +88,21 @@ impl Aim {
             per_end: 1.0,
             per_makespan: project.problem.makespan_weight / urgency,
             per_lateness: LATENESS * (1.0 + project.nodes.len() as f64 / project.robots() as f64),
+            per_tightness: 0.0,
             cap: NEVER,
         }
     }
 
-    /// Less travel and earlier ends, in equal shares of this solution's, at its makespan.
+    /// Less travel and earlier ends, in equal shares of this solution's, and slack before deadlines, at its makespan.
     pub(crate) fn polish(project: &Project<'_>, timetable: &Timetable) -> Aim {
         let cap = timetable.totals.makespan;
+        let deadlines = timetable.slots[..project.nodes.len()].iter().filter(|slot| slot.due < NEVER).count();
         Aim::Sum {
             per_distance: cap as f64 / distance(project, timetable).max(1.0),
             per_end: cap as f64 / timetable.totals.completion.max(1.0),
             per_makespan: 0.0,
             per_lateness: OVER_THE_CAP * LATENESS,
+            per_tightness: if deadlines > 0 { TIGHTNESS * cap as f64 / deadlines as f64 } else { 0.0 },
             cap,
         }
     }
@@ -107,9 +125,12 @@ impl Aim {
                 let ends = length * (PEAK + (1.0 - PEAK) * norm);
                 (totals.makespan, ends + ON_THE_WAY * on_the_way as f64 / robots + LATENESS * lateness)
             }
-            Aim::Sum { per_distance, per_end, per_makespan, per_lateness, cap } => {
+            Aim::Sum { per_distance, per_end, per_makespan, per_lateness, per_tightness, cap } => {
                 let excess = (totals.makespan - cap).max(0);
-                let sum = per_distance * distance(project, timetable) + per_end * totals.completion;
+                let mut sum = per_distance * distance(project, timetable) + per_end * totals.completion;
+                if per_tightness > 0.0 {
+                    sum += per_tightness * tightness(project, timetable);
+                }
                 (excess, sum + per_makespan * length + per_lateness * lateness + OVER_THE_CAP * excess as f64)
             }
         };

@@ -16,6 +16,21 @@ pub(super) enum Side {
     Descendant,
 }
 
+/// Where the job at hand has been tried in vain.
+#[derive(Default)]
+pub(super) struct Barred {
+    pub agents: Vec<usize>,
+    /// Each gap is named by the seat before it.
+    pub gaps: Vec<usize>,
+}
+
+impl Barred {
+    pub fn clear(&mut self) {
+        self.agents.clear();
+        self.gaps.clear();
+    }
+}
+
 /// The best insertion so far.
 #[derive(Default)]
 pub(super) struct Choice {

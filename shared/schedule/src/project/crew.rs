@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::choice::{Choice, Side};
+use super::choice::{Barred, Choice, Side};
 use super::gap::{Gap, Pricer, Span};
 use super::model::{Fit, Variant};
 use crate::Random;
@@ -30,12 +30,12 @@ pub(super) struct Sweep {
 }
 
 impl Sweep {
-    /// Replaces `best` by each better crew. `barred` robots are not used.
+    /// Replaces `best` by each better crew.
     pub fn choose(
         &mut self,
         pricer: &Pricer<'_>,
         (node, number, variant): (usize, usize, &Variant),
-        (sides, barred): (&[Side], &[usize]),
+        (sides, barred): (&[Side], &Barred),
         best: &mut Choice,
         random: &mut Random,
     ) {
@@ -99,10 +99,13 @@ impl Sweep {
     }
 
     #[inline]
-    fn open(&mut self, pricer: &Pricer<'_>, candidate: usize, seat: usize, barred: &[usize]) {
+    fn open(&mut self, pricer: &Pricer<'_>, candidate: usize, seat: usize, barred: &Barred) {
         let fit = self.gaps[candidate].fit;
         let mut gap = pricer.gap(seat, fit);
-        if !pricer.has_room(seat, &pricer.project.stages[fit.stage].spec) || barred.contains(&fit.agent) {
+        if !pricer.has_room(seat, &pricer.project.stages[fit.stage].spec)
+            || barred.agents.contains(&fit.agent)
+            || barred.gaps.contains(&seat)
+        {
             gap.span.price = BARRED;
         }
         self.gaps[candidate] = gap;

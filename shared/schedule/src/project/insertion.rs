@@ -4,7 +4,7 @@
 //! list then stays topological, so no insertion makes robots wait for each other in a circle.
 
 use super::aim::{Prices, REFUSED};
-use super::choice::{Choice, Side};
+use super::choice::{Barred, Choice, Side};
 use super::crew::Sweep;
 use super::gap::{Gap, Pricer, Span};
 use super::model::{Fit, Project, Variant};
@@ -19,8 +19,9 @@ use crate::problem::{Load, Time, Worth};
 const PREFERENCES: usize = 12;
 /// How many robots are tried for a job that leaves each without a way to recharge.
 const MOST_BARRED: usize = 40;
-/// The same for a job that turns out to be late with each.
+/// The same for a job that turns out to be late with each, and how many gaps are tried in a thorough search.
 const MOST_LATE: usize = 3;
+const MOST_LATE_GAPS: usize = 12;
 
 #[derive(Default)]
 pub(super) struct Inserter {
@@ -29,8 +30,9 @@ pub(super) struct Inserter {
     sides: Vec<Side>,
     best: Choice,
     sweep: Sweep,
-    /// The robots that the job at hand has left with a fault.
-    barred: Vec<usize>,
+    /// Whether a job that turns out to be late is tried in its robot's other gaps too.
+    pub is_thorough: bool,
+    barred: Barred,
     /// The agents of removed nodes, and the nodes that move behind a cut.
     agents: Vec<usize>,
     behind: Vec<usize>,
@@ -114,7 +116,7 @@ impl Inserter {
         random: &mut Random,
     ) -> bool {
         self.barred.clear();
-        while self.barred.len() < MOST_BARRED {
+        while self.barred.agents.len() < MOST_BARRED {
             self.time(project, timetable, true);
             self.choose(project, timetable, job, prices, random);
             if self.best.price >= REFUSED {
@@ -124,12 +126,13 @@ impl Inserter {
             self.agents.clear();
             self.agents.extend(self.best.gaps.iter().map(|gap| timetable.routes[gap.fit.agent].faults));
             self.apply(project, timetable, job, random);
-            let barred = self.barred.len();
+            let barred = self.barred.agents.len();
             for (gap, &faults) in self.best.gaps.iter().zip(&self.agents) {
                 self.barred
+                    .agents
                     .extend((timetable.routes[gap.fit.agent].faults > faults).then_some(gap.fit.agent));
             }
-            if self.barred.len() == barred {
+            if self.barred.agents.len() == barred {
                 return true;
             }
             self.remove(project, timetable, &[job]);
@@ -163,7 +166,7 @@ impl Inserter {
     ) -> bool {
         self.barred.clear();
         let before = (timetable.totals.lateness, timetable.faults());
-        for _ in 0..MOST_LATE {
+        for _ in 0..if self.is_thorough { MOST_LATE_GAPS } else { MOST_LATE } {
             self.choose(project, timetable, job, prices, random);
             if self.best.price >= REFUSED {
                 break;
@@ -174,7 +177,11 @@ impl Inserter {
             if timetable.totals.lateness <= before.0 && timetable.faults() <= before.1 {
                 return true;
             }
-            self.barred.push(self.best.gaps[0].fit.agent);
+            if self.is_thorough {
+                self.barred.gaps.push(self.best.gaps[0].seat);
+            } else {
+                self.barred.agents.push(self.best.gaps[0].fit.agent);
+            }
             self.remove(project, timetable, &[job]);
             self.time(project, timetable, true);
         }
@@ -200,7 +207,7 @@ impl Inserter {
             } else if variant.seats.len() + variant.stations[0].len() == 1 || spec.aboard.is_some() {
                 self.choose_single(&pricer, first, (number, variant), spec.aboard, random);
             } else {
-                let limits = (&self.sides[..], &self.barred[..]);
+                let limits = (&self.sides[..], &self.barred);
                 self.sweep.choose(&pricer, (first, number, variant), limits, &mut self.best, random);
             }
         }
@@ -252,7 +259,7 @@ impl Inserter {
     ) {
         let Pricer { project, timetable, .. } = *pricer;
         let alone = Span::of(timetable, node);
-        for &fit in variant.seats[0].iter().filter(|fit| !self.barred.contains(&fit.agent)) {
+        for &fit in variant.seats[0].iter().filter(|fit| !self.barred.agents.contains(&fit.agent)) {
             let spec = &project.stages[fit.stage].spec;
             // What such a job leaves on board, or uses up, counts for the whole rest of the route.
             let has_lasting_load = aboard.is_none() && spec.load != Load::default();
@@ -265,6 +272,7 @@ impl Inserter {
                 let next = timetable.seats[seat].next;
                 if self.sides[timetable.seats[next].node] != Side::Ancestor
                     && pricer.has_room(seat, spec)
+                    && !self.barred.gaps.contains(&seat)
                     && (!has_lasting_load || spec.load.fits(&timetable.cargo[next].room))
                 {
                     let gap = pricer.gap(seat, fit);
@@ -293,13 +301,16 @@ impl Inserter {
     ) {
         let Pricer { project, timetable, prices, .. } = *pricer;
         let (loading, unloading) = (Span::of(timetable, node), Span::of(timetable, node + 1));
-        for &fit in variant.seats[0].iter().filter(|fit| !self.barred.contains(&fit.agent)) {
+        for &fit in variant.seats[0].iter().filter(|fit| !self.barred.agents.contains(&fit.agent)) {
             let (spec, second_fit) = (&project.stages[fit.stage].spec, Fit { stage: fit.stage + 1, ..fit });
             let mut next = project.origin(fit.agent);
             while self.sides[timetable.seats[next].node] != Side::Descendant {
                 let seat = next;
                 next = timetable.seats[seat].next;
-                if self.sides[timetable.seats[next].node] == Side::Ancestor || !pricer.has_room(seat, spec) {
+                if self.sides[timetable.seats[next].node] == Side::Ancestor
+                    || !pricer.has_room(seat, spec)
+                    || self.barred.gaps.contains(&seat)
+                {
                     continue;
                 }
                 let first = pricer.gap(seat, fit);

@@ -8,8 +8,6 @@ use super::timetable::Timetable;
 use crate::Random;
 use crate::ids::JobId;
 
-/// The most jobs that a round sets out to remove. Small rounds are commoner.
-const MOST_REMOVED: usize = 10;
 /// The share of the rounds that begin at a node on which the makespan or the lateness depends.
 const CRITICAL_SHARE: f64 = 0.4;
 /// Each round draws one of these: what a tick of travel and a tick between two starts count for.
@@ -68,17 +66,18 @@ impl Ruin {
         self.movable.len()
     }
 
-    /// Fills `removed`. It needs the starts and the tails.
+    /// Fills `removed` with up to about `most` jobs, and more often with few. It needs the starts and the tails.
     pub fn choose(
         &mut self,
         project: &Project<'_>,
         timetable: &Timetable,
+        most: usize,
         is_for_makespan: bool,
         random: &mut Random,
     ) {
         let seed = self.seed(project, timetable, is_for_makespan, random);
-        let bound = 1 + random.below(2 * MOST_REMOVED);
-        let count = (1 + random.below(bound) % MOST_REMOVED + random.below(2)).min(self.jobs());
+        let bound = 1 + random.below(2 * most);
+        let count = (1 + random.below(bound) % most + random.below(2)).min(self.jobs());
         let longest = 1 + random.below(count.min(1 + project.seats / project.robots()));
         self.list_near(project, timetable, seed, 2 * count, random);
         let follows_order = random.one_in(2);

@@ -36,6 +36,8 @@ const AFTER_SELECTION: f64 = 0.2;
 /// The first and the last temperature, as shares of one seat's part in the objective.
 const HOT: f64 = 0.18;
 const COLD: f64 = 0.035;
+/// The most jobs that a round sets out to remove.
+const MOST_REMOVED: usize = 10;
 /// Rounds between two looks at whether to stop.
 pub(super) const STOP_INTERVAL: u64 = 16;
 
@@ -334,7 +336,7 @@ impl<'a> Search<'a> {
     fn round(&mut self, aim: &Aim, timetable: &mut Timetable) -> Option<Score> {
         let Search { project, random, inserter, ruin, best, .. } = self;
         let prices = aim.drawn_prices(timetable.totals.makespan.min(best.totals.makespan), random);
-        ruin.choose(project, timetable, matches!(aim, Aim::Makespan), random);
+        ruin.choose(project, timetable, MOST_REMOVED, matches!(aim, Aim::Makespan), random);
         ruin.sort(project, timetable, None, random);
         inserter.remove(project, timetable, &ruin.removed);
         for &job in &ruin.removed {

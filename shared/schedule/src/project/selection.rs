@@ -11,16 +11,18 @@ use crate::ids::JobId;
 use crate::problem::{Loss, Time, Worth};
 
 /// The most of the effort that a selection takes.
-const SHARE: f64 = 0.6;
+const SHARE: f64 = 0.8;
 /// A small project gets several coolings instead of a long one.
 const COOLINGS: usize = 3;
 /// The first and the last temperature, as shares of the mean value of a job.
-const HOT: f64 = 0.25;
-const COLD: f64 = 0.02;
+const HOT: f64 = 0.7;
+const COLD: f64 = 0.08;
 /// Time that is used leaves less room for further jobs. The mean time of a job counts as this share of its value.
-const ROOM: f64 = 0.3;
+const ROOM: f64 = 0.5;
+/// The most jobs that a round sets out to remove. It takes more than for the makespan to move a route to other jobs.
+const MOST_REMOVED: usize = 16;
 /// The most jobs that are left out and get a try in a round. Each is the nearest to a removed job of so many drawn ones.
-const MOST_OFFERED: usize = 12;
+const MOST_OFFERED: usize = 20;
 const DRAWN: usize = 4;
 
 /// What is chosen among, and the buffers of a round.
@@ -84,12 +86,14 @@ impl Search<'_> {
         self.inserter.time(project, &mut timetable, true);
         let mut jobs = selection.wanted.clone();
         jobs.sort_by(|&a, &b| self.density(selection, b).total_cmp(&self.density(selection, a)));
+        self.inserter.is_thorough = true;
         for job in jobs {
             let prices = Prices::on_time(project, &mut self.random);
             for is_first_last in [false, true] {
                 self.add(selection, &mut timetable, (job, is_first_last), prices);
             }
         }
+        self.inserter.is_thorough = false;
         self.best = timetable;
         self.note_movable();
     }
@@ -171,7 +175,7 @@ impl Search<'_> {
     fn exchange(&mut self, selection: &mut Selection, timetable: &mut Timetable) -> bool {
         let project = self.project;
         let prices = Prices::on_time(project, &mut self.random);
-        self.ruin.choose(project, timetable, false, &mut self.random);
+        self.ruin.choose(project, timetable, MOST_REMOVED, false, &mut self.random);
         self.offer(selection, timetable);
         let removed = std::mem::take(&mut self.ruin.removed);
         self.inserter.remove(project, timetable, &removed);
@@ -212,7 +216,7 @@ impl Search<'_> {
         let site = |job: JobId| project.stages[project.jobs[job].variants[0].seats[0][0].stage].spec.site;
         selection.offered.clear();
         selection.offered.extend(removed.iter().map(|&job| (1.0, job)));
-        let count = 1 + self.random.below(MOST_OFFERED.min(2 * removed.len()).max(1));
+        let count = 1 + self.random.below(MOST_OFFERED.min(4 * removed.len()).max(1));
         // In some rounds the new jobs go first, or they could never displace a more valuable one.
         let bias = self.random.pick(&[1.0, 1.0, 2.0, 10.0]);
         for _ in 0..count {

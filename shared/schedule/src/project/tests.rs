@@ -140,6 +140,42 @@ fn of_equally_short_schedules_the_one_with_less_travel_is_taken() {
 }
 
 #[test]
+fn of_equally_short_schedules_the_one_with_slack_before_a_deadline_is_taken() {
+    // With the short job first, the jobs end sooner on average, and the long one only just in time.
+    let mut problem = team(1, 2);
+    add(&mut problem, &at(1, 30), &[&[0]], &[]);
+    add(&mut problem, &[Operation { latest: 35, ..Operation::at(Site(1), 60) }], &[&[0]], &[]);
+    assert_eq!(jobs_by_robot(&solved(&problem)), [[1, 0]]);
+}
+
+/// One robot and jobs at its site, which all have to end by 100: each with its duration, its reward, and the jobs before it.
+fn overloaded(jobs: &[(Time, Option<f64>, &[usize])]) -> Vec<usize> {
+    let mut problem = team(1, 2);
+    for (job, &(duration, reward, after)) in jobs.iter().enumerate() {
+        let operation = Operation { latest: 100 - duration, ..Operation::at(Site(1), duration) };
+        add(&mut problem, &[operation], &[&[0]], after);
+        problem.jobs[job].worth = Worth { is_optional: reward.is_some(), reward: reward.unwrap_or(0.0) };
+    }
+    let schedule = solved(&problem);
+    check(&problem, &schedule);
+    schedule.left_out.iter().map(|job| job.0).collect()
+}
+
+#[test]
+fn two_rewards_displace_a_denser_one_but_no_required_job() {
+    let (dense, half) = ((60, Some(9.0), &[][..]), (50, Some(5.0), &[][..]));
+    assert_eq!(overloaded(&[dense, half, half]), [0]);
+    assert_eq!(overloaded(&[(60, None, &[]), half, half]), [1, 2]);
+}
+
+#[test]
+fn an_implied_job_is_done_only_for_a_reward_that_pays_for_both() {
+    let jobs = |reward| [(40, Some(0.0), &[][..]), (40, Some(reward), &[0]), (70, Some(5.0), &[])];
+    assert_eq!(overloaded(&jobs(4.0)), [0, 1]);
+    assert_eq!(overloaded(&jobs(6.0)), [2]);
+}
+
+#[test]
 fn kept_jobs_stay_with_their_robots_and_wait_for_a_new_predecessor() {
     let id = |job| OperationId { job: JobId(job), recipe: 0, subjob: 0, mode: 0, index: 0 };
     let mut problem = team(2, 2);
@@ -160,6 +196,19 @@ fn a_full_robot_sets_its_load_down_before_it_takes_another() {
     add(&mut problem, &delivery(1, 4, 1.0)[1..], &[&[0]], &[]);
     problem.robots[0].load = Load([1.0, 0.0, 0.0, 0.0]);
     assert_eq!(jobs_by_robot(&solved(&problem)), [[1, 0]]);
+}
+
+#[test]
+fn a_robot_recharges_after_a_job_that_is_due_although_the_charger_is_at_hand_before_it() {
+    let mut problem = team(1, 9);
+    let fixed = |constant| OfCharge { constant, factor: 0.0 };
+    let (charge, duration, holds) = (fixed(6.0), fixed(25.0), Vec::new());
+    let charger = Charger { site: Site(2), most_charge: f64::INFINITY, charge, duration, cost: 0.0, holds };
+    problem.networks[0].chargers.push(charger);
+    problem.robots[0].charge = 1.0;
+    add(&mut problem, &[Operation { latest: 15, ..Operation::at(Site(2), 5) }], &[&[0]], &[]);
+    add(&mut problem, &at(8, 5), &[&[0]], &[0]);
+    assert_eq!(jobs_by_robot(&solved(&problem)), [[0, 1]]);
 }
 
 const RANGE: f64 = 14.0;

@@ -3,6 +3,7 @@
 //! They depend on no other route, so they are planned only for the agents whose routes have changed.
 
 use super::model::{Detour, PRESENCE, Project};
+use super::stage::Stage;
 use super::timetable::{Cargo, Preference, RouteTotals, Seat, Stay, Timetable, Tooling};
 use crate::ids::RobotId;
 use crate::model::{Planned, Recharge, resolve};
@@ -138,10 +139,20 @@ impl Ways {
             return;
         }
         let (visits, work) = (&self.visits[..self.visits.len() - 1], &mut self.work);
-        let label = || {
+        let stages = || visits.iter().map(|&stage| &project.stages[stage]);
+        let mut label_with = |latest: fn(&Stage) -> Time| {
             *work += RECHARGING_WORK * visits.len() as u64;
-            let specs = visits.iter().map(|&stage| &project.stages[stage].spec);
-            recharging::label_route(project.problem, RobotId(robot), specs)
+            recharging::label_route(
+                project.problem,
+                RobotId(robot),
+                stages().map(|it| (&it.spec, latest(it))),
+            )
+        };
+        // A route that is late whatever its recharges still needs some, since lateness is only a penalty.
+        let label = || {
+            let has_deadline = stages().any(|stage| stage.due < NEVER);
+            let on_time = has_deadline.then(|| label_with(|stage| stage.due - stage.spec.duration));
+            on_time.flatten().or_else(|| label_with(|_| NEVER))
         };
         let Some((_, recharges)) = self.recharging.get_or_insert_with(RobotId(robot), visits, label) else {
             totals.faults += 1;
