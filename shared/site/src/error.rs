@@ -11,7 +11,7 @@ use lamma_world::{WorldError, printable};
 pub(crate) type Result<T> = std::result::Result<T, WorldError>;
 
 /// The most names that a message lists.
-const MOST_LISTED: usize = 10;
+const MOST_LISTED: usize = 12;
 
 /// A line of the site file or of one of its CSV files.
 #[derive(Clone, Debug)]

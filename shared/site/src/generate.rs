@@ -12,7 +12,8 @@ use crate::read::{parse, read_text};
 use crate::site::Site;
 use crate::write::{files, used_tools};
 
-const SOLAR_FARM: &str = include_str!("../data/solar/site.toml");
+const TOO_LARGE: &str = "the world of this site would be too large for lamma to read. Use fewer jobs or distances, or give \
+                         `by` and the kinds' `takes` once for each verb, and not for each job";
 
 /// What a generated world contains.
 #[derive(Debug)]
@@ -32,10 +33,29 @@ pub fn generate(file: &Path, folder: &Path) -> Result<Generated, WorldError> {
     generate_from(file, &read_text(file)?, folder)
 }
 
-/// Writes the example's `site.toml` and its world.
-pub fn generate_solar_farm(folder: &Path) -> Result<Generated, WorldError> {
-    write_new(folder, &[("site.toml", SOLAR_FARM)])?;
-    generate_from(&folder.join("site.toml"), SOLAR_FARM, folder)
+/// A site file that comes with lamma.
+#[derive(Clone, Copy, Debug)]
+pub struct SiteExample {
+    /// Its name for `--example`.
+    pub name: &'static str,
+    text: &'static str,
+}
+
+impl SiteExample {
+    /// The example of this name, in any letter case.
+    pub fn named(name: &str) -> Option<Self> {
+        let all = [
+            SiteExample { name: "solar", text: include_str!("../data/solar/site.toml") },
+            SiteExample { name: "rescue", text: include_str!("../data/rescue/site.toml") },
+        ];
+        all.into_iter().find(|example| example.name.eq_ignore_ascii_case(name))
+    }
+
+    /// Writes its `site.toml` and its world.
+    pub fn generate(self, folder: &Path) -> Result<Generated, WorldError> {
+        write_new(folder, &[("site.toml", self.text)])?;
+        generate_from(&folder.join("site.toml"), self.text, folder)
+    }
 }
 
 /// The CSV files that a site file names.
@@ -44,8 +64,10 @@ pub fn csv_files(file: &Path) -> Result<Vec<PathBuf>, WorldError> {
 }
 
 fn generate_from(file: &Path, text: &str, folder: &Path) -> Result<Generated, WorldError> {
-    let (site, network) = check(parse(file, text)?)?;
-    write_generated(folder, &files(&site, &network, folder))?;
+    let (site, network, namer) = check(parse(file, text)?)?;
+    let files = files(&site, &network, namer, folder)
+        .ok_or_else(|| WorldError::Invalid { path: file.to_owned(), message: TOO_LARGE.into() })?;
+    write_generated(folder, &files)?;
     let notes = notes(&site, &network).iter().map(|note| printable(note)).collect();
     Ok(Generated { places: site.places.len(), robots: site.robots.len(), jobs: site.jobs.len(), notes })
 }
@@ -65,12 +87,23 @@ fn notes(site: &Site, network: &Network) -> Vec<String> {
     if !site.chargers.is_empty() && site.team().all(|(_, kind)| kind.battery.is_none()) {
         notes.push("left out the chargers, because no robot has a `range`".into());
     }
-    if !site.lanes.is_empty() && network.ground.is_none() {
+    let moves = || [false, true].into_iter().filter_map(|flies| network.moves(flies));
+    if (!site.lanes.is_empty() || !site.distances.is_empty()) && moves().all(|moves| moves.is_straight) {
         notes.push("left out the lanes, because every robot flies".into());
     }
-    if site.places.len() > MOST_PLACES_WITH_ALL_PAIRS && (site.lanes.is_empty() || network.air.is_some()) {
+    if network.moves(true).is_some_and(|moves| !moves.is_straight) {
+        notes.push("robots that fly follow `distances`, because the places have no coordinates".into());
+    }
+    if moves().any(|moves| moves.is_straight && !moves.is_complete) {
         notes.push(format!(
             "the site has more than {MOST_PLACES_WITH_ALL_PAIRS} places, so straight moves go by way of neighbouring places"
+        ));
+    }
+    if let Some(stretch) = moves().find_map(|moves| moves.stretch) {
+        let percent = ((stretch - 1.0) * 1e3).round() / 10.0;
+        let loss = if percent == 0.0 { "no longer".into() } else { format!("at most {percent} % longer") };
+        notes.push(format!(
+            "the table of distances is large, so long moves go by way of other places, and are {loss} than the table says"
         ));
     }
     notes

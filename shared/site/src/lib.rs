@@ -15,4 +15,4 @@ mod site;
 mod tests;
 mod write;
 
-pub use generate::{Generated, csv_files, generate, generate_solar_farm};
+pub use generate::{Generated, SiteExample, csv_files, generate};

@@ -1,5 +1,8 @@
 //! PDDL names for the names in a site file, which may be any text.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use deunicode::deunicode;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
@@ -7,15 +10,21 @@ use crate::error::{Origin, Result};
 
 const MAX_CHARACTERS: usize = 100;
 
-/// PDDL's keywords, lamma's own processes, and the types and constants of a generated domain.
-const RESERVED: &str = "and or not imply exists forall when at over start end all either object number increase \
-                        decrease assign define domain problem coordinator simulator robot aerial ground place \
-                        target item tool no-tool";
+/// The words that lamma's parser, VAL's or that of unified-planning does not take for names.
+const KEYWORDS: &str = "and or not imply exists forall when at over start end all either object number increase decrease \
+                        assign scale-up scale-down define domain problem duration minimize maximize total-time total-cost \
+                        preference is-violated always sometime within at-most-once sometime-after sometime-before \
+                        always-within hold-during hold-after after supply-demand name";
+/// lamma's own processes, and the names that `world.toml`, the folder `robots` and steps use.
+const OWN: &str = "coordinator simulator robot no-tool";
 
-/// A name as it was written, with the PDDL name that stands for it. Labels with the same PDDL name are the same name.
+/// A name as it was written, and what stands for it.
 #[derive(Clone, Debug)]
 pub(crate) struct Label {
     pub text: String,
+    /// Labels with the same key are the same name.
+    pub key: String,
+    /// The name in the PDDL. `check::naming` makes it unique.
     pub name: String,
     pub at: Origin,
 }
@@ -34,47 +43,94 @@ impl Label {
                 at.error(format!("the name `{text}` contains a line break: check the quotation marks"))
             );
         }
-        match pddl_name(text) {
-            Some(name) => Ok(Label { text: text.nfc().collect(), name, at: at.clone() }),
-            None => Err(at.error(format!(
-                "`{text}` cannot be a name in PDDL: use Latin letters, with or without accents, and digits"
-            ))),
+        if text.contains('\u{fffd}') {
+            return Err(at.error(format!(
+                "the name `{text}` lost a letter when the file was converted: type the name again"
+            )));
         }
-    }
-
-    /// Whether instructions need the original spelling in `[names]`, because the PDDL name has lost some of it.
-    pub(crate) fn is_respelled(&self) -> bool {
-        self.text.to_lowercase().replace(' ', "-") != self.name
+        // A name may consist of signs, such as emoji.
+        match key(text).or_else(|| key(&deunicode(text))) {
+            Some(key) => {
+                let text = text.nfc().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
+                Ok(Label { text, name: pddl_name(&key), key, at: at.clone() })
+            }
+            None => Err(at.error(format!("`{text}` cannot be a name: it needs a letter or a digit"))),
+        }
     }
 }
 
 pub(crate) fn is_reserved(name: &str) -> bool {
-    RESERVED.split_whitespace().any(|word| word == name)
+    KEYWORDS.split(' ').chain(OWN.split(' ')).any(|word| word == name)
 }
 
-/// The text in lower case and without accents, with a hyphen between words. `None` if it has letters of another
-/// script, or has neither letters nor digits.
-fn pddl_name(text: &str) -> Option<String> {
-    let mut name = String::new();
-    for letter in text.nfkd().filter(|it| !is_combining_mark(*it)).flat_map(char::to_lowercase) {
+/// Gives out each PDDL name once.
+#[derive(Default)]
+pub(crate) struct Namer {
+    taken: BTreeSet<String>,
+    /// For each name that was wanted several times: the last number put behind it.
+    numbers: BTreeMap<String, usize>,
+}
+
+impl Namer {
+    pub(crate) fn is_free(&self, name: &str) -> bool {
+        !self.taken.contains(name) && !is_reserved(name)
+    }
+
+    /// Takes a name if it is free.
+    pub fn take(&mut self, name: &str) -> bool {
+        self.is_free(name) && self.taken.insert(name.to_owned())
+    }
+
+    /// The wanted name, or else that name with the suffix, and with a number if that is taken too.
+    pub(crate) fn claim(&mut self, wanted: &str, suffix: &str) -> String {
+        if self.take(wanted) {
+            return wanted.to_owned();
+        }
+        let stem = format!("{wanted}-{suffix}");
+        let mut name = stem.clone();
+        while !self.take(&name) {
+            let number = self.numbers.entry(stem.clone()).or_insert(1);
+            *number += 1;
+            name = format!("{stem}-{number}");
+        }
+        name
+    }
+}
+
+/// The text in lower case, without the accents of Latin letters, and with a hyphen between words. `None` if it has
+/// neither letters nor digits.
+fn key(text: &str) -> Option<String> {
+    let mut key = String::new();
+    for letter in text.nfkd().flat_map(char::to_lowercase) {
         match letter {
-            'a'..='z' | '0'..='9' | '_' => name.push(letter),
-            'ß' => name.push_str("ss"),
-            'æ' => name.push_str("ae"),
-            'œ' => name.push_str("oe"),
-            'þ' => name.push_str("th"),
-            'ø' => name.push('o'),
-            'ł' => name.push('l'),
-            'đ' | 'ð' => name.push('d'),
-            'ı' => name.push('i'),
-            _ if letter.is_alphanumeric() => return None,
-            _ if name.is_empty() || name.ends_with('-') => {}
-            _ => name.push('-'),
+            'ß' | 'æ' | 'œ' | 'þ' | 'ø' | 'ł' | 'đ' | 'ð' | 'ı' => {
+                key.push_str(&deunicode(&letter.to_string()))
+            }
+            'ς' => key.push('σ'),
+            // In other scripts, a mark makes another letter.
+            _ if is_combining_mark(letter) => {
+                key.extend(key.ends_with(|it: char| !it.is_ascii()).then_some(letter))
+            }
+            _ if letter.is_alphanumeric() || letter == '_' => key.push(letter),
+            _ if key.is_empty() || key.ends_with('-') => {}
+            _ => key.push('-'),
         }
     }
-    let name = name.trim_end_matches('-');
-    let prefix = if name.chars().next()?.is_ascii_alphabetic() { "" } else { "n" };
-    Some(format!("{prefix}{name}"))
+    let key = key.trim_end_matches('-');
+    let first = key.chars().next()?;
+    let prefix = if first.is_ascii() && !first.is_ascii_alphabetic() { "n" } else { "" };
+    Some(prefix.chars().chain(key.nfc()).collect())
+}
+
+/// A key in Latin letters. Different keys may give the same name.
+pub(crate) fn pddl_name(key: &str) -> String {
+    if key.is_ascii() {
+        return key.to_owned();
+    }
+    // An apostrophe stands for a soft sign or the like, within a word.
+    let mut name = self::key(&deunicode(key).replace('\'', "")).unwrap_or_else(|| "n".into());
+    name.truncate(MAX_CHARACTERS);
+    name
 }
 
 /// The past participle of a regular English verb.
@@ -98,11 +154,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn any_latin_text_has_a_pddl_name() {
-        let texts = ["North Field", "Café \"Größe\"", "<b>7</b>", "7", "a) (b; c"];
-        let names = ["north-field", "cafe-grosse", "b-7-b", "n7", "a-b-c"];
-        assert_eq!(texts.map(|text| pddl_name(text).unwrap()), names);
-        assert_eq!(["入口", "", "()"].map(pddl_name), [None, None, None]);
+    fn any_text_has_a_pddl_name() {
+        let texts = ["North Field", "Café \"Größe\"", "<b>7</b>", "7", "a) (b; c", "Łódź", "Склад 2", "Þórð"];
+        let names = ["north-field", "cafe-grosse", "b-7-b", "n7", "a-b-c", "lodz", "sklad-2", "thord"];
+        assert_eq!(texts.map(|text| pddl_name(&key(text).unwrap())), names);
+        assert_eq!(["", "()"].map(key), [None, None]);
+    }
+
+    #[test]
+    fn marks_tell_names_apart_in_other_scripts() {
+        assert_ne!(key("かき"), key("かぎ"));
+        assert_ne!(key("мои"), key("мой"));
+        assert_eq!(key("ΟΔΟΣ"), key("οδος"));
     }
 
     #[test]

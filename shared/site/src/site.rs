@@ -1,17 +1,23 @@
 //! A checked site. Its parts refer to each other by index.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use crate::names::Label;
 
 /// The verb of a job that moves its object.
 pub(crate) const CARRY: &str = "carry";
+/// The actions that lamma adds by itself.
+pub(crate) const BUILT_IN: [&str; 7] =
+    ["drive", "fly", "recharge", "change-tool", "pick-up", "put-down", "drop-load"];
 
 #[derive(Default)]
 pub(crate) struct Site {
     pub places: Vec<Place>,
     /// The ends of each two-way lane.
     pub lanes: Vec<(usize, usize)>,
+    /// The lanes of the table of distances in both directions, sorted by their ends.
+    pub distances: Vec<Lane>,
     pub chargers: Vec<usize>,
     pub kinds: Vec<Kind>,
     pub robots: Vec<Robot>,
@@ -23,7 +29,33 @@ pub(crate) struct Site {
 
 pub(crate) struct Place {
     pub label: Label,
-    pub position: [f64; 2],
+    pub position: Option<Position>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Position {
+    Metres([f64; 2]),
+    Degrees { lat: f64, lon: f64 },
+}
+
+/// One direction of a connection between two places.
+#[derive(Clone, Copy)]
+pub(crate) struct Lane {
+    pub from: usize,
+    pub to: usize,
+    /// In metres.
+    pub length: f64,
+}
+
+/// The robots that `by` names.
+pub(crate) type Crowd = Rc<BTreeSet<usize>>;
+
+/// The duration of some work, in seconds.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Takes {
+    /// For the kinds that have none of their own.
+    pub otherwise: Option<f64>,
+    pub by_kind: BTreeMap<usize, f64>,
 }
 
 pub(crate) struct Kind {
@@ -48,6 +80,8 @@ pub(crate) struct Robot {
     pub kind: usize,
     pub at: usize,
     pub end: Option<usize>,
+    /// The times between which it works.
+    pub shift: Option<[f64; 2]>,
 }
 
 pub(crate) struct Tool {
@@ -61,13 +95,18 @@ pub(crate) struct Verb {
     pub label: Label,
     /// The predicate that says that the work has been done.
     pub done: String,
-    pub takes: Option<f64>,
+    pub takes: Takes,
+    pub by: Option<Crowd>,
     /// The verbs that come first on the same object.
     pub after: Vec<usize>,
     /// The skill of each robot that takes part.
     pub crew: Vec<String>,
+    /// Whether one robot may stand for several entries of `crew`, as with `needs`.
+    pub shares_robots: bool,
     pub tool: Option<usize>,
     pub stations: Vec<usize>,
+    /// Other words for it.
+    pub also: Vec<String>,
 }
 
 /// What a job works on or carries.
@@ -92,20 +131,54 @@ pub(crate) struct Job {
     pub label: Label,
     pub verb: usize,
     pub object: usize,
-    pub takes: f64,
+    pub takes: Takes,
+    pub by: Option<Crowd>,
     /// The jobs that its own `after` names. Those that its verb implies are not listed.
     pub after: Vec<usize>,
     pub earliest: Option<f64>,
     pub deadline: Option<f64>,
     /// What makes it optional.
     pub reward: Option<f64>,
+    /// The job whose end discovers it.
+    pub found_by: Option<usize>,
     /// Whether only `after` in `[work]` asks for it.
     pub is_implied: bool,
 }
 
+impl Takes {
+    pub fn always(seconds: f64) -> Takes {
+        Takes { otherwise: Some(seconds), by_kind: BTreeMap::new() }
+    }
+
+    pub fn of(&self, kind: usize) -> Option<f64> {
+        self.by_kind.get(&kind).copied().or(self.otherwise)
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = f64> {
+        self.by_kind.values().copied().chain(self.otherwise)
+    }
+
+    pub(crate) fn is_given(&self) -> bool {
+        self.all().next().is_some()
+    }
+
+    pub(crate) fn shortest(&self) -> f64 {
+        self.all().fold(f64::INFINITY, f64::min)
+    }
+
+    pub(crate) fn longest(&self) -> f64 {
+        self.all().fold(0.0, f64::max)
+    }
+
+    /// A kind without a duration never does the work, but planners want a value for it.
+    pub(crate) fn or_longest(&self, kind: usize) -> f64 {
+        self.of(kind).unwrap_or_else(|| self.longest())
+    }
+}
+
 impl Verb {
     pub(crate) fn is_carry(&self) -> bool {
-        self.label.name == CARRY
+        self.label.key == CARRY
     }
 }
 
@@ -116,6 +189,10 @@ impl Site {
 
     pub(crate) fn object_name(&self, object: usize) -> &str {
         &self.objects[object].label.name
+    }
+
+    pub(crate) fn has_distance(&self, from: usize, to: usize) -> bool {
+        self.distances.binary_search_by_key(&(from, to), |lane| (lane.from, lane.to)).is_ok()
     }
 
     /// Each robot with its kind.

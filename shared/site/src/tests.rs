@@ -42,14 +42,25 @@ fn mistakes_are_refused_with_their_line_and_a_remedy() {
         ("speed = 5", "sped = 5", 13, "there is no key `sped`; did you mean `speed`?"),
         ("speed = 5", "speed = 0", 13, "`speed` must be at least 0.001"),
         ("speed = 5", "speed = nan", 13, "`speed` must be a number"),
-        ("speed = 5", "speed = '5 m/s'", 13, "without a unit"),
+        ("speed = 5", "speed = '5 mph'", 13, "has the unit `mph`: use `m/s` or `km/h`"),
         (", recharge = 60", "", 13, "give both `range`"),
         ("[0, 0]", "[0, 0, 0]", 6, "expected two coordinates"),
         ("at = \"east\"", "at = \"eest\"", 30, "there is no place `eest`; did you mean `east`?"),
         ("kind = \"washer\"", "kind = \"x\"", 19, "one of `drone`, `washer`, `mechanic`"),
         ("husky =", "Well =", 19, "has the same name as the place on line 7"),
-        ("husky =", "start =", 19, "reserved"),
-        ("husky =", "'入口' =", 19, "use Latin letters"),
+        ("husky =", "'()' =", 19, "it needs a letter or a digit"),
+        ("kind = \"washer\"", "kind = \"washer\", shift = [9, 3]", 19, "a start and a later end"),
+        ("[0, 0]", "{ lat = 1, lon = 2 }", 7, "use the same for all"),
+        ("[0, 0]", "{ lat = 100, lon = 2 }", 6, "are they swapped?"),
+        ("[0, 0]", "{}", 6, "or give the site `distances`"),
+        ("at = \"east\"", "at = \"east\", by = 'huskey'", 30, "did you mean `husky`?"),
+        ("at = \"east\"", "at = \"east\", by = 'spot'", 30, "no robot in its `by` has the skill `wash`"),
+        ("at = \"east\"", "at = \"east\", takes = { wascher = 5 }", 30, "did you mean `washer`?"),
+        ("takes = 90", "takes = { washer = 5 }", 32, "the kind `mechanic` could do it, but has no duration"),
+        ("takes = 90", "takes = 90, needs = ['wash', 'wash']", 25, "up to 4 different skills"),
+        ("takes = 90", "takes = 90, needs = 'wash', crew = 'wash'", 25, "but not both"),
+        ("at = \"east\"", "at = \"east\", found_by = 'wash panel'", 30, "there is no job `wash panel`"),
+        ("to = \"hill\"", "to = \"hill\", found_by = 'repair panel4'", 31, "`found_by` forms a cycle"),
         ("\"wash panel3\"", "wash panel3", 30, "in quotation marks"),
         ("\"wash panel3\"", "\"Wash  Panel2\"", 30, "has the same name as `wash panel2` on line 29"),
         ("\"wash panel3\"", "panel3", 30, "a verb and an object"),
@@ -130,7 +141,7 @@ fn csv_is_read_as_spreadsheets_save_it() {
         format!("\u{feff}sep=;\r\n{}", JOBS_CSV.replace(',', ";").replace('\n', ";;\r\n")).into_bytes(),
         format!("Jobs for Monday,,\n\n{}\n,,,,\n", JOBS_CSV.replace("name,at", " Name , AT")).into_bytes(),
         [vec![0xff, 0xfe], utf16].concat(),
-        [b"Journ\xe9e\n", JOBS_CSV.as_bytes()].concat(),
+        JOBS_CSV.replace("name,", "ID,").into_bytes(),
     ] {
         assert_eq!(with_csv(&csv), expected, "{}", String::from_utf8_lossy(&csv));
     }
@@ -158,6 +169,30 @@ fn the_users_words_may_be_those_of_the_domain() {
 }
 
 #[test]
+fn lammas_symbols_give_way_to_the_users_names_but_its_steps_do_not() {
+    let text = edited("well", "distance").unwrap();
+    assert!(text.contains("(= (site-distance shed distance) "), "{text}");
+    assert!(edited("well", "ground").unwrap().contains("?r - site-ground ?from"));
+    assert!(edited("well", "drive").unwrap().contains("drive-place = \"drive\""));
+    assert!(edited("wash", "start").unwrap().contains("(:durative-action start-job"));
+}
+
+#[test]
+fn a_finder_is_required_and_a_job_after_a_hidden_one_is_hidden() {
+    let site = SOLAR.replace("to = \"hill\"", "to = \"hill\", found_by = 'wash panel3'");
+    let text = world(&site.replace("at = \"east\"", "at = \"east\", reward = 2"), b"").unwrap();
+    assert!(
+        text.contains("(washed panel3)\n    (preference") || text.contains("(washed panel3) (preference"),
+        "{text}"
+    );
+    let hidden =
+        "\"(item-at fuse1 hill)\" = \"(washed panel3)\"\n\"(repaired panel4)\" = \"(washed panel3)\"";
+    assert!(text.contains(hidden), "{text}");
+    let sooner = site.replace("after = \"carry fuse1\"", "after = \"carry fuse1\", found_by = 'wash panel1'");
+    assert!(world(&sooner, b"").unwrap_err().contains("may reveal it sooner"));
+}
+
+#[test]
 fn only_unedited_files_are_overwritten() {
     let folder = tempfile::tempdir().unwrap();
     let (file, problem) = (folder.path().join("site.toml"), folder.path().join("problem.pddl"));
@@ -181,17 +216,34 @@ fn the_world_grows_no_faster_than_the_site() {
     assert!(size(440) < 5 * size(110));
 }
 
-/// Damages the example in seeded ways. Each result must be a refusal or a world that loads.
+/// A site with the keys that the example lacks, and its jobs.
+const MIXED: [&str; 2] = [
+    "jobs = \"jobs.csv\"\nencoding = \"utf-8\"\n[places]\nground = { lat = 52.1 , lon = 5.1 }\n\"Łódź\" = { lat = 52.2 , lon = 5.2 }\n\
+     [distances]\nground = { \"Łódź\" = \"1.5 km\" }\n[kinds]\nrover = { skills = \"lift;weld\" , payload = 2 }\n\
+     drone = { skills = [ \"weld\" , \"мыть\" ] , flies = true }\n[robots]\nox = { kind = \"rover\" , at = \"ground\" , \
+     shift = [ 60 , \"9 h\" ] }\nstart = { kind = \"drone\" , at = \"ground\" }\n[work]\nfit = { needs = [ \"lift\" , \
+     \"weld\" ] , takes = { rover = 9 , drone = 4 } , also = \"put up\" }\ncarry = { by = \"ox\" }\n",
+    "id;at;takes (min);by;found_by;reward;from;to;notes\nfit 台车;Łódź;drone=1,5;;;;;;\"a;\nb\"\nмыть 7;ground;0:05:00;start;\
+     fit 台车;2;;;\ncarry box1;;1 h 30 s;;;;ground;Łódź;\n",
+];
+
+/// Damages sites and a table in seeded ways. Each result must be a refusal or a world that loads.
 fn damage(rounds: usize) {
-    let pieces = Vec::from_iter(SOLAR.split_inclusive([' ', '"', '\n']));
+    world(MIXED[0], MIXED[1].as_bytes()).unwrap();
+    let mut worlds = 0;
     for round in 0..rounds {
+        let (text, round) = ([SOLAR, MIXED[0], MIXED[1]][round % 3], round / 3);
+        let pieces = Vec::from_iter(text.split_inclusive([' ', '"', '\n', ';', '.']));
         let mut damaged = pieces.clone();
         for edit in 0..=round % 3 {
             let pick = |factor: usize| (round * factor + edit * 131 + round / pieces.len()) % pieces.len();
             damaged[pick(7)] = pieces[pick(13 + round % 11)];
         }
-        let _ = world(&damaged.concat(), b"");
+        let damaged = damaged.concat();
+        let [site, csv] = if text == MIXED[1] { [MIXED[0], &damaged] } else { [&damaged, MIXED[1]] };
+        worlds += usize::from(world(site, csv.as_bytes()).is_ok());
     }
+    println!("{worlds} of {rounds} damaged sites gave a world");
 }
 
 #[test]
@@ -202,5 +254,5 @@ fn a_damaged_file_never_panics() {
 #[test]
 #[ignore = "on demand: fuzzes the site reader"]
 fn a_damaged_file_never_panics_in_many_rounds() {
-    damage(20_000);
+    damage(60_000);
 }

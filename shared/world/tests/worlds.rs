@@ -469,3 +469,23 @@ fn a_guessed_type_includes_the_partner_of_a_joint_action() {
     std::fs::write(folder.path().join("problem.pddl"), problem).unwrap();
     assert_eq!(format!("{:?}", World::load(folder.path()).unwrap().agent_types), "[arm]");
 }
+
+#[test]
+fn hidden_jobs_and_labels_are_checked() {
+    let with =
+        |tables: &str| load(&[("world.toml", &format!("{SETTINGS}{tables}"))]).map_err(|it| it.to_string());
+    let world =
+        with("[found_by]\n'(at c1 b)' = '(loud)'\n[labels]\na = 'Ä'\nb = 'B'\nbeep = 'Piep'").unwrap();
+    let pairs = Vec::from_iter(world.found_by.0.iter().map(|(job, finder)| format!("{job} {finder}")));
+    assert_eq!(pairs, ["(at c1 b) (loud)"]);
+    assert_eq!(world.settings.labels.of_words("beep c1 a"), "Piep c1 Ä");
+    assert_eq!(Vec::from_iter(world.settings.names), [("a".to_owned(), vec!["Ä".to_owned()])]);
+    for (tables, says) in [
+        ("[found_by]\n'(at c1 b)' = '(loud)'\n'(loud)' = '(at c1 b)'", "forms a cycle"),
+        ("[found_by]\n'(at c9 b)' = '(loud)'", "c9"),
+        ("[found_by]\n'(not (loud))' = '(loud)'", "expected one fact"),
+        ("[labels]\nc9 = 'Nine'", "`c9` is not a known object, type or action"),
+    ] {
+        assert!(with(tables).unwrap_err().contains(says), "{tables}");
+    }
+}

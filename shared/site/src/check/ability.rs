@@ -1,111 +1,65 @@
 //! Checks that some robot or crew can do each job. Otherwise the planner might search until its time limit.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
-use super::reach::Reach;
+use super::fleets::{Fleet, Level, Terrain, fleets, terrains};
+use super::reach::root;
 use crate::error::{Result, list, suggest};
 use crate::moves::Network;
 use crate::site::{Job, Kind, Location, Site};
 
-/// The robots of one kind, and where they can go.
-struct Fleet<'a> {
-    kind: &'a Kind,
-    to_charger: &'a [f64],
-    by_lanes: Regions,
-    by_range: Regions,
-}
-
-struct Regions {
-    of_place: Vec<usize>,
-    /// The number of the fleet's robots that start in each region.
-    robots: BTreeMap<usize, usize>,
-}
-
-/// What a check takes into account. Each level includes those before it.
-#[derive(Clone, Copy)]
-enum Level {
-    Skills,
-    Lanes,
-    Range,
-}
-
-impl Regions {
-    fn new(of_place: Vec<usize>, starts: &[usize]) -> Regions {
-        let mut robots = BTreeMap::new();
-        for &start in starts {
-            *robots.entry(of_place[start]).or_default() += 1;
-        }
-        Regions { of_place, robots }
-    }
-
-    fn robots_that_reach(&self, places: &[usize]) -> usize {
-        let region = self.of_place[places[0]];
-        let is_one_region = places.iter().all(|&place| self.of_place[place] == region);
-        self.robots.get(&region).copied().filter(|_| is_one_region).unwrap_or(0)
-    }
-}
-
-impl Fleet<'_> {
-    fn range(&self) -> f64 {
-        self.kind.battery.map_or(f64::INFINITY, |battery| battery.range)
-    }
-
-    /// The number of robots that can work at all these places.
-    fn robots_at(&self, places: &[usize], level: Level) -> usize {
-        match level {
-            Level::Skills => self.by_lanes.robots.values().sum(),
-            Level::Lanes => self.by_lanes.robots_that_reach(places),
-            Level::Range if places.iter().any(|&place| 2.0 * self.to_charger[place] > self.range()) => 0,
-            Level::Range => self.by_range.robots_that_reach(places),
-        }
-    }
-}
+/// The fleets that can take part in a job, each with a bit for each role that it can fill.
+type Able<'a> = Vec<(&'a Fleet<'a>, usize)>;
+/// For the kinds that can carry a load, and a level: a number for each place, which is the same if they can relay a load
+/// from one to the other.
+type Relays = BTreeMap<(Vec<usize>, Level), Vec<usize>>;
 
 pub(super) fn check(site: &Site, network: &Network) -> Result<()> {
-    let reaches = [false, true].map(|flies| network.moves(flies).map(|moves| Reach::of(site, moves)));
-    let mut starts: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-    for robot in &site.robots {
-        starts.entry(robot.kind).or_default().push(robot.at);
-    }
-    let mut fleets = BTreeMap::new();
-    for (index, starts) in starts {
-        let kind = &site.kinds[index];
-        let Some(reach) = &reaches[usize::from(kind.flies)] else { continue };
-        let regions = |range| Regions::new(reach.regions(range), &starts);
-        let by_range = regions(kind.battery.map_or(f64::INFINITY, |battery| battery.range));
-        fleets.insert(
-            index,
-            Fleet { kind, to_charger: &reach.to_charger, by_lanes: regions(f64::INFINITY), by_range },
-        );
-    }
-    check_ends(site, &fleets)?;
-    let fleets = Vec::from_iter(fleets.into_values());
+    let terrains = terrains(site, network);
+    check_ends(site, &terrains)?;
+    let mut groups = BTreeMap::new();
     let mut checked = BTreeSet::new();
     for job in &site.jobs {
+        let crowd = job.by.as_ref().map(Rc::as_ptr);
+        let (fleets, relays) = groups.entry(crowd).or_insert_with(|| {
+            let fleets = match &job.by {
+                Some(robots) => fleets(site, &terrains, robots.iter().copied()),
+                None => fleets(site, &terrains, 0..site.robots.len()),
+            };
+            (fleets, Relays::new())
+        });
         let is_new = match site.objects[job.object].location {
-            Location::At(place) => checked.insert((job.verb, Some(place))),
-            Location::Station => checked.insert((job.verb, None)),
+            Location::At(place) => checked.insert((job.verb, crowd, Some(place))),
+            Location::Station => checked.insert((job.verb, crowd, None)),
             Location::Carried { .. } => true,
         };
-        if is_new && let Some(problem) = obstacle(site, &fleets, job) {
+        if !is_new && job.takes.otherwise.is_some() {
+            continue;
+        }
+        let able = fleets.iter().map(|fleet| (fleet, roles(site, job, fleet.terrain.kind)));
+        let able = Vec::from_iter(able.filter(|(_, roles)| *roles != 0));
+        let problem = is_new.then(|| obstacle(site, &able, job, relays)).flatten();
+        if let Some(problem) = problem.or_else(|| missing_duration(&able, job)) {
             return Err(job.label.at.error(format!("job `{}`: {problem}", job.label.text)));
         }
     }
     Ok(())
 }
 
-fn check_ends(site: &Site, fleets: &BTreeMap<usize, Fleet<'_>>) -> Result<()> {
+fn check_ends(site: &Site, terrains: &BTreeMap<usize, Terrain<'_>>) -> Result<()> {
     for robot in &site.robots {
-        let (Some(end), Some(fleet)) = (robot.end, fleets.get(&robot.kind)) else { continue };
+        let (Some(end), Some(terrain)) = (robot.end, terrains.get(&robot.kind)) else { continue };
         let (name, place) = (&robot.label.text, &site.places[end].label.text);
-        let is_apart = |regions: &Regions| regions.of_place[robot.at] != regions.of_place[end];
-        if is_apart(&fleet.by_lanes) {
+        let is_apart = |level: Level| terrain.region(robot.at, level) != terrain.region(end, level);
+        if is_apart(Level::Lanes) {
+            let key = key_of_lanes(site);
             return Err(robot
                 .label
                 .at
-                .error(format!("robot `{name}`: no lanes lead to its end, `{place}`; add them to `lanes`")));
+                .error(format!("robot `{name}`: no lanes lead to its end, `{place}`; add them to `{key}`")));
         }
-        if is_apart(&fleet.by_range) {
+        if is_apart(Level::Range) {
             return Err(robot.label.at.error(format!(
                 "robot `{name}`: its end, `{place}`, is out of range of the chargers that it can reach; raise `range`, \
                  or add a charger"
@@ -115,8 +69,29 @@ fn check_ends(site: &Site, fleets: &BTreeMap<usize, Fleet<'_>>) -> Result<()> {
     Ok(())
 }
 
+fn key_of_lanes(site: &Site) -> &'static str {
+    if site.distances.is_empty() { "lanes" } else { "distances" }
+}
+
+/// A bit for each role of the job that a kind can fill.
+fn roles(site: &Site, job: &Job, kind: &Kind) -> usize {
+    if let Location::Carried { weight, .. } = site.objects[job.object].location {
+        return usize::from(kind.payload >= weight);
+    }
+    let skills = site.verbs[job.verb].crew.iter().enumerate();
+    skills.map(|(role, skill)| usize::from(kind.skills.contains(skill)) << role).sum()
+}
+
+fn missing_duration(able: &Able<'_>, job: &Job) -> Option<String> {
+    let (fleet, _) = able.iter().find(|(fleet, _)| job.takes.of(fleet.kind).is_none())?;
+    Some(format!(
+        "the kind `{}` could do it, but has no duration; add it to `takes`, or name the others in `by`",
+        fleet.terrain.kind.label.text
+    ))
+}
+
 /// Why no robot or crew can do the job, and what to do about it.
-fn obstacle(site: &Site, fleets: &[Fleet<'_>], job: &Job) -> Option<String> {
+fn obstacle(site: &Site, able: &Able<'_>, job: &Job, relays: &mut Relays) -> Option<String> {
     let (verb, location) = (&site.verbs[job.verb], site.objects[job.object].location);
     let rack = verb.tool.map(|tool| site.tools[tool].rack);
     // Each option lists places that one robot must be able to visit.
@@ -127,53 +102,49 @@ fn obstacle(site: &Site, fleets: &[Fleet<'_>], job: &Job) -> Option<String> {
         }
         Location::Carried { from, to, .. } => vec![vec![from, to]],
     };
-    let roles_of = |kind: &Kind| match location {
-        Location::Carried { weight, .. } => usize::from(kind.payload >= weight),
-        _ => verb
-            .crew
-            .iter()
-            .zip(0..)
-            .map(|(skill, role)| usize::from(kind.skills.contains(skill)) << role)
-            .sum(),
-    };
-    let able = Vec::from_iter(
-        fleets.iter().map(|fleet| (fleet, roles_of(fleet.kind))).filter(|(_, roles)| *roles != 0),
-    );
     // By Hall's theorem, a crew exists if every set of roles has at least as many robots that can fill one of them.
-    let is_possible = |level: Level| {
-        options.iter().any(|places| {
-            let counts =
-                Vec::from_iter(able.iter().map(|(fleet, roles)| (fleet.robots_at(places, level), *roles)));
-            (1..1_usize << verb.crew.len()).all(|set| {
-                let robots: usize =
-                    counts.iter().filter(|(_, roles)| roles & set != 0).map(|(count, _)| count).sum();
-                robots >= set.count_ones() as usize
-            })
+    let has_crew = |places: &[usize], level: Level| {
+        let counts =
+            Vec::from_iter(able.iter().map(|(fleet, roles)| (fleet.robots_at(places, level), *roles)));
+        (1..1_usize << verb.crew.len()).all(|set| {
+            let robots: usize =
+                counts.iter().filter(|(_, roles)| roles & set != 0).map(|(count, _)| count).sum();
+            robots >= if verb.shares_robots { 1 } else { set.count_ones() as usize }
         })
+    };
+    let mut is_possible = |level: Level| {
+        if options.iter().any(|places| has_crew(places, level)) {
+            return true;
+        }
+        let Location::Carried { from, to, .. } = location else { return false };
+        let kinds = able.iter().map(|(fleet, _)| fleet.kind).collect();
+        let relay = relays.entry((kinds, level)).or_insert_with(|| relay(site, able, level));
+        relay[from] == relay[to]
     };
     if is_possible(Level::Range) {
         return None;
     }
     if !is_possible(Level::Skills) {
-        return Some(missing_skill(site, job, location));
+        return Some(missing_skill(site, job, able));
     }
     let places = list(options[0].iter().map(|&place| site.places[place].label.text.as_str()));
     if !is_possible(Level::Lanes) {
+        let key = key_of_lanes(site);
         return Some(format!(
-            "the robots that could do it cannot reach {places}; connect their places with `lanes`"
+            "the robots that could do it cannot reach {places}; connect their places with `{key}`"
         ));
     }
-    let round_trip =
-        |fleet: &Fleet<'_>| options[0].iter().map(|&place| 2.0 * fleet.to_charger[place]).fold(0.0, f64::max);
-    let short =
-        able.iter().find(|(fleet, _)| round_trip(fleet) > fleet.range() && round_trip(fleet).is_finite());
-    Some(match short {
-        Some((fleet, _)) => format!(
+    let round_trip = |terrain: &Terrain<'_>| {
+        options[0].iter().map(|&place| 2.0 * terrain.to_charger[place]).fold(0.0, f64::max)
+    };
+    let mut terrains = able.iter().map(|(fleet, _)| fleet.terrain);
+    Some(match terrains.find(|it| round_trip(it) > it.range() && round_trip(it).is_finite()) {
+        Some(terrain) => format!(
             "a round trip from the nearest charger to {places} is {} m, but the kind `{}` has a range of {} m; raise \
              `range`, or add a charger",
-            round_trip(fleet).ceil(),
-            fleet.kind.label.text,
-            fleet.range()
+            round_trip(terrain).ceil(),
+            terrain.kind.label.text,
+            terrain.range()
         ),
         None => format!(
             "the robots that could do it cannot reach a charger near {places}; raise `range`, or add a charger on the way"
@@ -181,22 +152,41 @@ fn obstacle(site: &Site, fleets: &[Fleet<'_>], job: &Job) -> Option<String> {
     })
 }
 
-fn missing_skill(site: &Site, job: &Job, location: Location) -> String {
-    if let Location::Carried { weight, .. } = location {
+/// Numbers the places so that these robots, handing a load to each other, can carry it between those with the same number.
+fn relay(site: &Site, able: &Able<'_>, level: Level) -> Vec<usize> {
+    let mut parent = Vec::from_iter(0..site.places.len());
+    for (fleet, _) in able {
+        let mut first_of_region = BTreeMap::new();
+        for place in (0..site.places.len()).filter(|&place| fleet.robots_at(&[place], level) > 0) {
+            let first = *first_of_region.entry(fleet.terrain.region(place, level)).or_insert(place);
+            let (a, b) = (root(&mut parent, place), root(&mut parent, first));
+            parent[a] = b;
+        }
+    }
+    (0..parent.len()).map(|place| root(&mut parent, place)).collect()
+}
+
+fn missing_skill(site: &Site, job: &Job, able: &Able<'_>) -> String {
+    let robot = if job.by.is_some() { "robot in its `by`" } else { "robot" };
+    if let Location::Carried { weight, .. } = site.objects[job.object].location {
         return format!(
-            "no robot can carry a weight of {weight}; give a robot's kind a `payload` of at least {weight}"
+            "no {robot} can carry a weight of {weight}; give a robot's kind a `payload` of at least {weight}"
         );
     }
     let crew = &site.verbs[job.verb].crew;
+    let filled = able.iter().fold(0, |all, (_, roles)| all | roles);
     let skills = BTreeSet::from_iter(site.team().flat_map(|(_, kind)| &kind.skills).map(String::as_str));
-    match crew.iter().find(|skill| !skills.contains(skill.as_str())) {
-        Some(skill) => {
+    match crew.iter().enumerate().find(|(role, _)| filled & (1 << role) == 0) {
+        Some((_, skill)) if skills.contains(skill.as_str()) => {
+            format!("no {robot} has the skill `{skill}`; add a robot that has it to `by`")
+        }
+        Some((_, skill)) => {
             let advice =
                 "add it to the `skills` of a kind that has a robot, and put `;` between skills in a CSV file";
             format!("no robot has the skill `{skill}`; {}", suggest(skill, skills, advice.into()))
         }
         None => format!(
-            "its crew needs a different robot for each of {}; add a robot",
+            "its crew needs a different {robot} for each of {}; add a robot",
             list(crew.iter().map(String::as_str))
         ),
     }

@@ -3,29 +3,36 @@
 use indexmap::IndexMap;
 
 use super::row::Row;
+use super::staff::Staff;
 use super::table::{JOBS, Table};
 use super::verbs::Verbs;
 use crate::error::{Result, suggest};
-use crate::names::Label;
-use crate::site::{Job, Location, Object, Verb};
+use crate::names::{Label, pddl_name};
+use crate::site::{Job, Location, Object, Takes, Verb};
 
 /// The jobs under their verb's and object's indices.
 type Jobs = IndexMap<(usize, usize), Job>;
 /// Each object's label and, once a job has given it, its location with the name of that job.
 type Objects = IndexMap<String, (Label, Option<(Location, Label)>)>;
 
-pub(super) fn read(table: &Table, verbs: &mut Verbs, places: &Table) -> Result<(Vec<Object>, Vec<Job>)> {
+pub(super) fn read(
+    table: &Table,
+    verbs: &mut Verbs,
+    places: &Table,
+    staff: &mut Staff<'_>,
+) -> Result<(Vec<Object>, Vec<Job>)> {
     let (mut jobs, mut objects) = (Jobs::new(), Objects::new());
     for (label, row) in table.iter() {
         let (verb, object) = split(label)?;
         let verb = verbs.index_of(&verb)?;
-        let entry = objects.entry(object.name.clone());
+        let entry = objects.entry(object.key.clone());
         let index = entry.index();
         let (object, known) = entry.or_insert((object, None));
         if let Some(location) = location(row, verbs.get(verb), places)? {
             locate(object, known, location, label)?;
         }
-        let mut job = new_job(label.clone(), verb, index, row.positive("takes")?, verbs)?;
+        let mut job = new_job(label.clone(), verb, index, staff.takes(row, &verbs.get(verb).takes)?, verbs)?;
+        job.by = staff.by(row)?.or(job.by);
         (job.earliest, job.deadline) = (row.positive_or_zero("earliest")?, row.positive("deadline")?);
         job.reward = row.positive("reward")?;
         if let Some(first) = jobs.insert((verb, index), job) {
@@ -36,21 +43,27 @@ pub(super) fn read(table: &Table, verbs: &mut Verbs, places: &Table) -> Result<(
     let by_name = IndexMap::<_, _>::from_iter(
         jobs.keys()
             .zip(0..)
-            .map(|(&(verb, object), index)| ((&verbs.get(verb).label.name, &objects[object].0.name), index)),
+            .map(|(&(verb, object), index)| ((&verbs.get(verb).label.key, &objects[object].0.key), index)),
     );
+    let find = |jobs: &Jobs, label: &Label, row: &Row| {
+        let parts = split(label).ok();
+        let found = parts.as_ref().and_then(|(verb, object)| by_name.get(&(&verb.key, &object.key)));
+        found.copied().ok_or_else(|| {
+            let advice =
+                "name a whole job, such as \"carry fuse1\", and put `;` between several in a CSV file";
+            let hint = suggest(&label.text, jobs.values().map(|job| job.label.text.as_str()), advice.into());
+            row.error_at(&label.at, format!("there is no job `{}`; {hint}", label.text))
+        })
+    };
     for (index, (_, row)) in table.iter().enumerate() {
         for first in row.names("after")? {
-            let parts = split(&first).ok();
-            let Some(found) =
-                parts.as_ref().and_then(|(verb, object)| by_name.get(&(&verb.name, &object.name))).copied()
-            else {
-                let advice =
-                    "name a whole job, such as \"carry fuse1\", and put `;` between several in a CSV file";
-                let hint =
-                    suggest(&first.text, jobs.values().map(|job| job.label.text.as_str()), advice.into());
-                return Err(row.error_at(&first.at, format!("there is no job `{}`; {hint}", first.text)));
-            };
-            jobs[index].after.push(found);
+            let first = find(&jobs, &first, row)?;
+            jobs[index].after.push(first);
+        }
+        if let Some(finder) = row.name("found_by")? {
+            let finder = find(&jobs, &finder, row)?;
+            jobs[index].found_by = Some(finder);
+            jobs[finder].is_implied = false;
         }
     }
     let objects = located(objects, &jobs, verbs)?;
@@ -68,8 +81,8 @@ fn split(job: &Label) -> Result<(Label, Label)> {
     Ok((Label::new(verb, &job.at)?, Label::new(object, &job.at)?))
 }
 
-fn new_job(label: Label, verb: usize, object: usize, takes: Option<f64>, verbs: &Verbs) -> Result<Job> {
-    let Some(takes) = takes.or(verbs.get(verb).takes) else {
+fn new_job(label: Label, verb: usize, object: usize, takes: Takes, verbs: &Verbs) -> Result<Job> {
+    if !takes.is_given() {
         let advice = match verbs.similar_listed(verb) {
             Some(similar) => format!("did you mean the verb `{}`?", similar.label.text),
             None => format!(
@@ -78,16 +91,18 @@ fn new_job(label: Label, verb: usize, object: usize, takes: Option<f64>, verbs: 
             ),
         };
         return Err(label.at.error(format!("job `{}` has no duration; {advice}", label.text)));
-    };
+    }
     Ok(Job {
         label,
         verb,
         object,
         takes,
+        by: verbs.get(verb).by.clone(),
         after: Vec::new(),
         earliest: None,
         deadline: None,
         reward: None,
+        found_by: None,
         is_implied: false,
     })
 }
@@ -165,13 +180,14 @@ fn add_implied(jobs: &mut Jobs, objects: &mut Objects, verbs: &Verbs) -> Result<
             let (name, known) = &mut objects[object];
             let verb = verbs.get(first);
             let text = format!("{} {}", verb.label.text, name.text);
-            let label = Label { text, name: format!("{}-{}", verb.label.name, name.name), at: at.clone() };
+            let key = format!("{}-{}", verb.label.key, name.key);
+            let label = Label { text, name: pddl_name(&key), key, at: at.clone() };
             if !verb.stations.is_empty() {
                 locate(name, known, Location::Station, &label)?;
             }
             jobs.insert(
                 (first, object),
-                Job { is_implied: true, ..new_job(label, first, object, None, verbs)? },
+                Job { is_implied: true, ..new_job(label, first, object, verb.takes.clone(), verbs)? },
             );
         }
         next += 1;

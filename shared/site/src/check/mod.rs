@@ -1,23 +1,30 @@
 //! Builds a `Site` from the parsed files, and refuses what is wrong or cannot be done.
 
 mod ability;
+mod discovery;
+mod distances;
+mod fleets;
 mod jobs;
+mod naming;
 mod order;
+mod places;
 mod reach;
 mod row;
+mod staff;
 mod table;
 mod team;
 mod verbs;
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
+
+use encoding_rs::{Encoding, UTF_8};
 
 use self::row::Row;
 use self::table::{JOBS, KINDS, PLACES, ROBOTS, TOOLS, TOP_KEYS, Table, WORK, csv_file};
 use crate::error::Result;
 use crate::moves::Network;
-use crate::names::{Label, is_reserved};
-use crate::read::Node;
+use crate::names::Namer;
+use crate::read::{Node, Value};
 use crate::site::Site;
 
 fn top(root: Node) -> Result<Row> {
@@ -27,18 +34,21 @@ fn top(root: Node) -> Result<Row> {
 /// The CSV files that a site file names.
 pub(crate) fn csv_files(root: Node) -> Result<Vec<PathBuf>> {
     let top = top(root)?;
-    let tables = [PLACES, KINDS, ROBOTS, TOOLS, WORK, JOBS];
-    Ok(tables.iter().filter_map(|schema| csv_file(top.get(schema.table)?)).collect())
+    let tables = [PLACES, KINDS, ROBOTS, TOOLS, WORK, JOBS].map(|schema| schema.table);
+    Ok(tables.into_iter().chain(["distances"]).filter_map(|table| csv_file(top.get(table)?)).collect())
 }
 
-pub(crate) fn check(root: Node) -> Result<(Site, Network)> {
+/// The site, its moves, and the PDDL names that its verbs and objects have taken.
+pub(crate) fn check(root: Node) -> Result<(Site, Network, Namer)> {
     let mut top = top(root)?;
-    let places = Table::take(&mut top, &PLACES)?;
-    let kinds = Table::take(&mut top, &KINDS)?;
-    let robots = Table::take(&mut top, &ROBOTS)?;
-    let tools = Table::take(&mut top, &TOOLS)?;
-    let work = Table::take(&mut top, &WORK)?;
-    let jobs = Table::take(&mut top, &JOBS)?;
+    let encoding = encoding(&top)?;
+    let mut places = Table::take(&mut top, &PLACES, encoding)?;
+    let kinds = Table::take(&mut top, &KINDS, encoding)?;
+    let robots = Table::take(&mut top, &ROBOTS, encoding)?;
+    let tools = Table::take(&mut top, &TOOLS, encoding)?;
+    let work = Table::take(&mut top, &WORK, encoding)?;
+    let jobs = Table::take(&mut top, &JOBS, encoding)?;
+    let distances = distances::read(&top, &mut places, encoding)?;
     for (table, schema) in [(&places, PLACES), (&kinds, KINDS), (&robots, ROBOTS), (&jobs, JOBS)] {
         if table.iter().next().is_none() {
             return Err(top.error(format!("there are no {0}: list at least one under [{0}]", schema.table)));
@@ -46,43 +56,38 @@ pub(crate) fn check(root: Node) -> Result<(Site, Network)> {
     }
     let chargers = places.find_all(&top, "chargers")?;
     let mut site = Site {
-        places: team::places(&places)?,
+        places: places::read(&places, !distances.is_empty())?,
         lanes: team::lanes(&top, &places)?,
+        distances,
         kinds: team::kinds(&kinds, !chargers.is_empty())?,
         chargers,
         robots: team::robots(&robots, &kinds, &places)?,
         tools: team::tools(&tools, &places)?,
         ..Site::default()
     };
-    let mut verbs = verbs::Verbs::read(&work, &tools, &places)?;
-    (site.objects, site.jobs) = jobs::read(&jobs, &mut verbs, &places)?;
+    places::check_coordinates(&site)?;
+    let mut staff = staff::Staff::new(&kinds, &robots, &site.robots);
+    let mut verbs = verbs::Verbs::read(&work, &tools, &places, &mut staff)?;
+    (site.objects, site.jobs) = jobs::read(&jobs, &mut verbs, &places, &mut staff)?;
     site.verbs = verbs.finish(&site.jobs)?;
-    check_names(&site)?;
-    order::check(&site)?;
+    let namer = naming::assign(&mut site)?;
+    let sorted = order::check(&mut site)?;
+    discovery::hide_dependants(&mut site, &sorted)?;
     let network = Network::of(&site);
     ability::check(&site, &network)?;
-    Ok((site, network))
+    Ok((site, network, namer))
 }
 
-/// Places, robots, tools and the jobs' objects all become PDDL objects, so they need different names.
-fn check_names(site: &Site) -> Result<()> {
-    let places = site.places.iter().map(|it| ("place", &it.label));
-    let robots = site.robots.iter().map(|it| ("robot", &it.label));
-    let tools = site.tools.iter().map(|it| ("tool", &it.label));
-    let objects = site.objects.iter().map(|it| ("object", &it.label));
-    let mut seen: BTreeMap<&str, (&str, &Label)> = BTreeMap::new();
-    for (noun, label) in places.chain(robots).chain(tools).chain(objects) {
-        let Label { text, name, at } = label;
-        let advice = format!("choose another name, such as `{name}1`");
-        if is_reserved(name) {
-            return Err(at.error(format!("{noun} `{text}`: this word is reserved; {advice}")));
-        }
-        if let Some((other, first)) = seen.insert(name, (noun, label)) {
-            let line = first.at.seen_from(at);
-            return Err(
-                at.error(format!("{noun} `{text}` has the same name as the {other} on {line}; {advice}"))
-            );
-        }
-    }
-    Ok(())
+/// The encoding of the CSV files.
+fn encoding(top: &Row) -> Result<&'static Encoding> {
+    let Some(node) = top.get("encoding") else { return Ok(UTF_8) };
+    let Value::Text(label) = &node.value else {
+        return Err(node.at.error("`encoding` must be in quotation marks"));
+    };
+    Encoding::for_label_no_replacement(label.as_bytes()).ok_or_else(|| {
+        node.at.error(format!(
+            "there is no encoding `{label}`: use a name such as `windows-1252`, `windows-1250`, `windows-1251`, \
+             `macintosh`, `shift_jis` or `gbk`"
+        ))
+    })
 }

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::moves::{Moves, distance};
+use crate::moves::Moves;
 use crate::site::Site;
 
 /// The distances of one way of travelling.
@@ -16,7 +16,8 @@ pub(super) struct Reach {
 
 impl Reach {
     pub fn of(site: &Site, moves: &Moves) -> Reach {
-        let links = Vec::from_iter(moves.pairs.iter().map(|&(a, b)| (a, b, distance(site, a, b))));
+        // The shorter direction counts for both, so that no site is refused wrongly.
+        let links = Vec::from_iter(moves.lanes.iter().map(|lane| (lane.from, lane.to, lane.length)));
         let mut neighbours = vec![Vec::new(); site.places.len()];
         for &(a, b, length) in &links {
             neighbours[a].push((b, length));
@@ -56,7 +57,7 @@ impl Reach {
 }
 
 /// The representative of a place in a union-find forest, with path halving.
-fn root(parent: &mut [usize], mut place: usize) -> usize {
+pub(super) fn root(parent: &mut [usize], mut place: usize) -> usize {
     while parent[place] != place {
         parent[place] = parent[parent[place]];
         place = parent[place];

@@ -6,11 +6,11 @@ use lamma_world::WorldError;
 
 use crate::error::{Origin, Result, list, suggest};
 use crate::names::Label;
-use crate::read::{Entry, Node, Value};
+use crate::read::{Entry, Node, Notation, Parsed, Quantity, Value};
 
 /// The limits of every number. Within them, durations and sums keep their precision.
-const LARGEST: f64 = 1e8;
-const SMALLEST: f64 = 1e-3;
+pub(super) const LARGEST: f64 = 1e8;
+pub(super) const SMALLEST: f64 = 1e-3;
 
 /// A table whose keys have been checked.
 pub(super) struct Row {
@@ -71,27 +71,68 @@ impl Row {
 
     /// A number of either sign.
     pub(crate) fn signed(&self, key: &str) -> Result<Option<f64>> {
-        let Some(node) = self.get(key) else { return Ok(None) };
-        let number = match &node.value {
-            Value::Number(number) => Ok(*number),
-            Value::Text(text) => parse_number(text, ','),
-            Value::CommaText(text) => parse_number(text, '.'),
-            _ => Err("must be a number".to_owned()),
-        };
-        match number {
-            Ok(number) if number.abs() <= LARGEST => Ok(Some(number)),
-            Ok(_) => Err(self.error_at(&node.at, format!("`{key}` must be a number of at most {LARGEST}"))),
-            Err(problem) => Err(self.error_at(&node.at, format!("`{key}` {problem}"))),
-        }
+        self.get(key).map(|node| self.at_least(-LARGEST, key, node)).transpose()
     }
 
     pub(crate) fn positive(&self, key: &str) -> Result<Option<f64>> {
-        match (self.signed(key)?, self.get(key)) {
-            (Some(number), Some(node)) if number < SMALLEST => {
-                Err(self.error_at(&node.at, format!("`{key}` must be at least {SMALLEST}, but is {number}")))
+        self.get(key).map(|node| self.at_least(SMALLEST, key, node)).transpose()
+    }
+
+    /// A number under a key, or one of several.
+    fn at_least(&self, least: f64, key: &str, node: &Node) -> Result<f64> {
+        let problem = match number(&node.value, Quantity::of(key).unwrap_or(Quantity::Points)) {
+            Ok(number) if (least..=LARGEST).contains(&number) => return Ok(number),
+            Ok(number) if number < least => format!("must be at least {least}, but is {number}"),
+            Ok(_) => format!("must be a number of at most {LARGEST}"),
+            Err(problem) => problem,
+        };
+        Err(self.error_at(&node.at, format!("`{key}` {problem}")))
+    }
+
+    /// Two times in ascending order: a list, or one text with a semicolon between them.
+    pub(crate) fn interval(&self, key: &str) -> Result<Option<[f64; 2]>> {
+        let Some(node) = self.get(key) else { return Ok(None) };
+        let parts = match &node.value {
+            Value::List(items) => items.clone(),
+            _ => scalar(node).unwrap_or_default().split(';').map(|text| part(node, text)).collect(),
+        };
+        if let [first, last] = &parts[..] {
+            let times = [self.at_least(0.0, key, first)?, self.at_least(0.0, key, last)?];
+            if times[0] < times[1] {
+                return Ok(Some(times));
             }
-            (number, _) => Ok(number),
         }
+        Err(self.error_at(
+            &node.at,
+            format!(
+                "`{key}` must be a start and a later end, such as [3600, 7200], or 3600;7200 in a CSV file"
+            ),
+        ))
+    }
+
+    /// The positive numbers of a table, or of a text such as `drone=20;rover=35`. `None` if the key has neither.
+    pub(crate) fn named_numbers(&self, key: &str) -> Result<Option<Vec<(Label, f64)>>> {
+        let Some(node) = self.get(key) else { return Ok(None) };
+        let entries = match &node.value {
+            Value::Table(entries) => entries.clone(),
+            Value::Text(text) | Value::Cell(text, _) if text.contains('=') => {
+                let mut entries = Vec::new();
+                for pair in text.split(';').filter(|pair| !pair.trim().is_empty()) {
+                    let Some((name, value)) = pair.rsplit_once('=') else {
+                        let message = format!("`{key}` has `{pair}`: write pairs such as drone=20;rover=35");
+                        return Err(self.error_at(&node.at, message));
+                    };
+                    entries.push(Entry { key: name.to_owned(), node: part(node, value) });
+                }
+                entries
+            }
+            _ => return Ok(None),
+        };
+        let mut pairs = Vec::new();
+        for Entry { key: name, node } in entries.iter().filter(|it| !matches!(it.node.value, Value::Null)) {
+            pairs.push((Label::new(name, &node.at)?, self.at_least(SMALLEST, key, node)?));
+        }
+        Ok(Some(pairs))
     }
 
     /// A positive number, where zero means the same as leaving the key out.
@@ -145,26 +186,27 @@ impl Row {
 
 fn scalar(node: &Node) -> Option<String> {
     match &node.value {
-        Value::Text(text) | Value::CommaText(text) => Some(text.clone()),
+        Value::Text(text) | Value::Cell(text, _) => Some(text.clone()),
         Value::Number(number) => Some(number.to_string()),
         Value::Flag(flag) => Some(flag.to_string()),
         Value::Null | Value::List(_) | Value::Table(_) => None,
     }
 }
 
-/// Reads a number with a decimal point or comma. `grouping` is the mark that may separate thousands in this file.
-fn parse_number(text: &str, grouping: char) -> std::result::Result<f64, String> {
-    let plain = text.trim().replace('−', "-");
-    if let Some((whole, rest)) = plain.trim_start_matches(['-', '+']).split_once(grouping)
-        && (1..=3).contains(&whole.len())
-        && !whole.starts_with('0')
-        && rest.len() == 3
-        && rest.bytes().all(|digit| digit.is_ascii_digit())
-    {
-        return Err(format!(
-            "is `{text}`, which is ambiguous: write {whole}{rest} or {whole}{grouping}{rest}0"
-        ));
+/// A part of a node's text, as a node like it.
+fn part(node: &Node, text: &str) -> Node {
+    let value = match node.value {
+        Value::Cell(_, notation) => Value::Cell(text.to_owned(), notation),
+        _ => Value::Text(text.to_owned()),
+    };
+    Node { at: node.at.clone(), value }
+}
+
+pub(super) fn number(value: &Value, quantity: Quantity) -> Parsed<f64> {
+    match value {
+        Value::Number(number) => Ok(*number),
+        Value::Text(text) => Notation::PLAIN.parse(text, quantity),
+        Value::Cell(text, notation) => notation.parse(text, quantity),
+        _ => Err("must be a number".to_owned()),
     }
-    let number = plain.replace(',', ".").parse();
-    number.map_err(|_| format!("is `{text}`: write a plain number, in metres or seconds, without a unit"))
 }

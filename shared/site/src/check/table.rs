@@ -2,12 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
+use encoding_rs::{Encoding, UTF_8};
 use indexmap::IndexMap;
 
 use super::row::Row;
 use crate::error::{Result, list, suggest};
 use crate::names::Label;
-use crate::read::{Entry, Node, Value, read_csv};
+use crate::read::{Entry, Node, Sheet, Value, read_table};
 
 /// What a table holds.
 pub(super) struct Schema {
@@ -19,7 +20,7 @@ pub(super) struct Schema {
 }
 
 pub(super) const PLACES: Schema =
-    Schema { table: "places", noun: "place", keys: &["x", "y"], most_rows: 10_000 };
+    Schema { table: "places", noun: "place", keys: &["x", "y", "lat", "lon"], most_rows: 10_000 };
 pub(super) const KINDS: Schema = Schema {
     table: "kinds",
     noun: "kind",
@@ -27,27 +28,29 @@ pub(super) const KINDS: Schema = Schema {
     most_rows: 250,
 };
 pub(super) const ROBOTS: Schema =
-    Schema { table: "robots", noun: "robot", keys: &["kind", "at", "end"], most_rows: 10_000 };
+    Schema { table: "robots", noun: "robot", keys: &["kind", "at", "end", "shift"], most_rows: 10_000 };
 pub(super) const TOOLS: Schema =
     Schema { table: "tools", noun: "tool", keys: &["at", "takes"], most_rows: 250 };
 pub(super) const WORK: Schema = Schema {
     table: "work",
     noun: "verb",
-    keys: &["takes", "after", "crew", "tool", "stations", "done"],
+    keys: &["takes", "after", "crew", "needs", "by", "tool", "stations", "done", "also"],
     most_rows: 250,
 };
 pub(super) const JOBS: Schema = Schema {
     table: "jobs",
     noun: "job",
-    keys: &["at", "takes", "after", "earliest", "deadline", "reward", "from", "to", "weight"],
+    keys: &[
+        "at", "takes", "after", "earliest", "deadline", "reward", "found_by", "by", "from", "to", "weight",
+    ],
     most_rows: 100_000,
 };
 
 /// The keys at the top of a site file.
-pub(super) const TOP_KEYS: [&str; 8] =
-    ["places", "kinds", "robots", "jobs", "work", "tools", "lanes", "chargers"];
+pub(super) const TOP_KEYS: [&str; 10] =
+    ["places", "kinds", "robots", "jobs", "work", "tools", "lanes", "chargers", "distances", "encoding"];
 
-/// The rows of a table, in the order of the file, under their PDDL names.
+/// The rows of a table, in the order of the file, under the keys of their names.
 pub(super) struct Table {
     schema: &'static Schema,
     rows: IndexMap<String, (Label, Row)>,
@@ -59,31 +62,53 @@ pub(super) fn csv_file(node: &Node) -> Option<PathBuf> {
     Some(node.at.file.parent().unwrap_or(Path::new("")).join(name.trim()))
 }
 
+/// As [`csv_file`], for a file that is about to be read.
+pub(super) fn existing_csv_file(node: &Node, table: &str) -> Result<Option<PathBuf>> {
+    match csv_file(node) {
+        Some(file) if !file.is_file() => Err(node.at.error(format!(
+            "`{table}` names the file {}, which does not exist; the path is relative to the site file",
+            file.display()
+        ))),
+        file => Ok(file),
+    }
+}
+
 impl Table {
-    pub fn take(top: &mut Row, schema: &'static Schema) -> Result<Table> {
-        let Schema { table, noun, keys, most_rows } = schema;
-        let mut rows: IndexMap<String, (Label, Row)> = IndexMap::new();
-        for Entry { key, node } in top.take(table).map_or(Ok(Vec::new()), |node| entries(node, table))? {
-            if rows.len() == *most_rows {
-                return Err(node.at.error(format!("a site can have at most {most_rows} rows in [{table}]")));
-            }
+    pub fn take(top: &mut Row, schema: &'static Schema, encoding: &'static Encoding) -> Result<Table> {
+        let mut table = Table { schema, rows: IndexMap::new() };
+        let Some(node) = top.take(schema.table) else { return Ok(table) };
+        for Entry { key, node } in entries(node, schema, encoding)? {
             let label = Label::new(&key, &node.at)?;
             if is_misplaced(&label, &node) {
                 return Err(node.at.error(format!(
-                    "`{key}` is inside [{table}]: move this line to the top of the file, above the first table"
+                    "`{key}` is inside [{}]: move this line to the top of the file, above the first table",
+                    schema.table
                 )));
             }
-            if let Some((first, _)) = rows.get(&label.name) {
-                let (other, line) = (&first.text, first.at.seen_from(&label.at));
-                return Err(node
-                    .at
-                    .error(format!("{noun} `{key}` has the same name as `{other}` on {line}: rename one")));
-            }
-            let node = if *table == PLACES.table { with_named_coordinates(node, &label)? } else { node };
-            let row = Row::new(format!("{noun} `{}`", label.text), node, keys)?;
-            rows.insert(label.name.clone(), (label, row));
+            table.add(label, node)?;
         }
-        Ok(Table { schema, rows })
+        Ok(table)
+    }
+
+    pub fn add(&mut self, label: Label, node: Node) -> Result<()> {
+        let Schema { table, noun, keys, most_rows } = self.schema;
+        if self.rows.len() == *most_rows {
+            return Err(node.at.error(format!("a site can have at most {most_rows} rows in [{table}]")));
+        }
+        if let Some((first, _)) = self.rows.get(&label.key) {
+            let (text, other, line) = (&label.text, &first.text, first.at.seen_from(&label.at));
+            return Err(node
+                .at
+                .error(format!("{noun} `{text}` has the same name as `{other}` on {line}: rename one")));
+        }
+        let node = if *table == PLACES.table { with_named_coordinates(node, &label)? } else { node };
+        let row = Row::new(format!("{noun} `{}`", label.text), node, keys)?;
+        self.rows.insert(label.key.clone(), (label, row));
+        Ok(())
+    }
+
+    pub(crate) fn index_of(&self, label: &Label) -> Option<usize> {
+        self.rows.get_index_of(&label.key)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&Label, &Row)> {
@@ -92,7 +117,7 @@ impl Table {
 
     /// The index of the row that `user` refers to.
     pub fn find(&self, label: &Label, user: &Row) -> Result<usize> {
-        self.rows.get_index_of(&label.name).ok_or_else(|| {
+        self.index_of(label).ok_or_else(|| {
             let Schema { table, noun, .. } = self.schema;
             let known = || self.iter().map(|(label, _)| label.text.as_str());
             let choice = if self.rows.is_empty() {
@@ -120,13 +145,21 @@ impl Table {
     }
 }
 
-fn entries(node: Node, table: &str) -> Result<Vec<Entry>> {
-    match (csv_file(&node), node.value) {
-        (Some(file), _) if file.is_file() => read_csv(&file),
-        (Some(file), _) => Err(node.at.error(format!(
-            "`{table}` names the file {}, which does not exist; the path is relative to the site file",
-            file.display()
-        ))),
+fn entries(node: Node, schema: &Schema, encoding: &'static Encoding) -> Result<Vec<Entry>> {
+    let Schema { table, keys, most_rows, .. } = schema;
+    match (existing_csv_file(&node, table)?, node.value) {
+        (Some(file), _) => {
+            let (text, example) = (read_table(&file, encoding)?, format!("name,{}", keys[..2].join(",")));
+            let entries = Sheet::new(&file, &text, &["name", "id"], &example, *most_rows)?.entries()?;
+            // A spreadsheet saves a letter that the code page lacks as a question mark.
+            match entries.iter().find(|entry| encoding != UTF_8 && entry.key.contains('?')) {
+                Some(Entry { key, node }) => Err(node.at.error(format!(
+                    "the name `{key}` seems to have lost a letter that {} lacks: save the table as \"CSV UTF-8\"",
+                    encoding.name()
+                ))),
+                None => Ok(entries),
+            }
+        }
         (None, Value::Table(entries)) => Ok(entries),
         (None, _) => Err(node.at.error(format!(
             "`{table}` must be a table with one named row per line, under [{table}], or the name of a CSV file"
@@ -141,13 +174,15 @@ fn is_misplaced(label: &Label, node: &Node) -> bool {
         Value::Text(_) => false,
         _ => true,
     };
-    !is_row && TOP_KEYS.contains(&label.name.as_str())
+    !is_row && TOP_KEYS.contains(&label.key.as_str())
 }
 
 /// Turns `[3, 4]` into `{ x = 3, y = 4 }`.
 fn with_named_coordinates(node: Node, place: &Label) -> Result<Node> {
     let entries = match node.value {
         Value::Table(entries) => entries,
+        Value::Null => Vec::new(),
+        Value::List(items) if items.is_empty() => Vec::new(),
         Value::List(items) if items.len() == 2 => {
             PLACES.keys.iter().zip(items).map(|(key, node)| Entry { key: (*key).to_owned(), node }).collect()
         }

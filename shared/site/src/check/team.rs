@@ -1,26 +1,15 @@
-//! Reads the places, the lanes, the robots and their tools.
+//! Reads the lanes, the robots and their tools.
 
 use super::row::Row;
 use super::table::Table;
 use crate::error::Result;
 use crate::read::Value;
-use crate::site::{Battery, Kind, Place, Robot, Tool};
+use crate::site::{Battery, Kind, Robot, Tool};
 
 const MOST_LANES: usize = 100_000;
 const MOST_SKILLS: usize = 250;
 /// The default time to change a tool, in seconds.
 const TOOL_CHANGE: f64 = 5.0;
-
-pub(super) fn places(table: &Table) -> Result<Vec<Place>> {
-    let mut places = Vec::new();
-    for (label, row) in table.iter() {
-        let (Some(x), Some(y)) = (row.signed("x")?, row.signed("y")?) else {
-            return Err(row.error("give both coordinates, `x` and `y`, in metres"));
-        };
-        places.push(Place { label: label.clone(), position: [x, y] });
-    }
-    Ok(places)
-}
 
 pub(super) fn lanes(top: &Row, places: &Table) -> Result<Vec<(usize, usize)>> {
     let Some(node) = top.get("lanes") else { return Ok(Vec::new()) };
@@ -62,7 +51,7 @@ pub(super) fn kinds(table: &Table, has_chargers: bool) -> Result<Vec<Kind>> {
             }
             _ => return Err(row.error("give both `range` (metres) and `recharge` (seconds), or neither")),
         };
-        let skills = Vec::from_iter(row.names("skills")?.into_iter().map(|skill| skill.name));
+        let skills = Vec::from_iter(row.names("skills")?.into_iter().map(|skill| skill.key));
         if skills.len() > MOST_SKILLS {
             return Err(row.error(format!("a kind can have at most {MOST_SKILLS} skills")));
         }
@@ -86,6 +75,7 @@ pub(super) fn robots(table: &Table, kinds: &Table, places: &Table) -> Result<Vec
             kind: kinds.find(&row.required_name("kind", "one of the [kinds]")?, row)?,
             at: places.find(&row.required_name("at", "the place where the robot starts")?, row)?,
             end: places.find_key(row, "end")?,
+            shift: row.interval("shift")?,
         });
     }
     Ok(robots)

@@ -3,8 +3,9 @@
 use std::path::Path;
 use std::rc::Rc;
 
-use csv::{ReaderBuilder, StringRecord, Trim};
+use csv::{ReaderBuilder, StringRecord};
 
+use super::number::{Notation, Quantity, decimal_mark};
 use super::tree::{Entry, Node, Value};
 use crate::error::{Origin, Result};
 
@@ -14,40 +15,198 @@ const MOST_TITLE_ROWS: usize = 20;
 
 /// Columns for people. Any other unknown column is refused, since it may be a key under another name.
 const REMARKS: [&str; 7] = ["note", "notes", "comment", "comments", "remark", "remarks", "description"];
+/// What spreadsheets call a last row of sums.
+const TOTALS: [&str; 18] = [
+    "total",
+    "totals",
+    "grand total",
+    "subtotal",
+    "sum",
+    "summe",
+    "gesamt",
+    "gesamtergebnis",
+    "ergebnis",
+    "razem",
+    "suma",
+    "totale",
+    "totaal",
+    "somme",
+    "итого",
+    "всего",
+    "合計",
+    "合计",
+];
 
-/// The rows under their names. Each row is a table of its filled cells.
-pub(super) fn parse(file: &Rc<Path>, text: &str) -> Result<Vec<Entry>> {
-    let origin = |line| Origin { file: file.clone(), line };
-    let headers = SEPARATORS.into_iter().filter_map(|separator| {
-        let (index, (_, header)) = rows(text, separator)
-            .take(MOST_TITLE_ROWS)
-            .enumerate()
-            .find(|(_, (_, row))| row.iter().any(is_name))?;
-        Some((separator, index, header))
-    });
-    let Some((separator, index, header)) = headers.max_by_key(|(_, _, header)| header.len()) else {
-        return Err(origin(1)
-            .error("there is no `name` column: start the file with a header such as `name,at,takes`"));
-    };
-    let mut entries = Vec::new();
-    for (line, row) in rows(text, separator).skip(index + 1) {
-        let is_comment =
-            row.get(0).is_some_and(|first| first.starts_with('#')) && row.iter().skip(1).all(str::is_empty);
-        if !is_comment && !row.iter().all(str::is_empty) {
-            entries.push(entry(&header, &row, separator, origin(line))?);
-        }
-    }
-    Ok(entries)
+/// A file whose header has been found.
+pub(crate) struct Sheet<'t> {
+    file: Rc<Path>,
+    text: &'t str,
+    separator: u8,
+    /// The number of rows down to the header, and its line.
+    top: (usize, usize),
+    pub columns: Vec<Column>,
 }
 
-fn is_name(heading: &str) -> bool {
-    heading.eq_ignore_ascii_case("name")
+pub(crate) struct Column {
+    /// In lower case and without its unit.
+    pub key: String,
+    pub notation: Notation,
+}
+
+impl<'t> Sheet<'t> {
+    /// The header is the first row with one of the `leading` keys. `most_rows` limits the rows below it.
+    pub fn new(
+        file: &Path,
+        text: &'t str,
+        leading: &[&str],
+        example: &str,
+        most_rows: usize,
+    ) -> Result<Sheet<'t>> {
+        let file: Rc<Path> = Rc::from(file);
+        let is_header =
+            |row: &StringRecord| row.iter().any(|cell| leading.contains(&heading(cell).0.as_str()));
+        let headers = SEPARATORS.into_iter().filter_map(|separator| {
+            let mut rows = rows(text, separator).take(MOST_TITLE_ROWS).enumerate();
+            let (index, (line, header)) = rows.find(|(_, (_, row))| is_header(row))?;
+            Some((separator, (index + 1, line), header))
+        });
+        let Some((separator, top, header)) = headers.max_by_key(|(_, _, header)| header.len()) else {
+            return Err(Origin { file, line: 1 }.error(format!(
+                "there is no `{}` column: start the file with a header such as `{example}`",
+                leading[0]
+            )));
+        };
+        let mut sheet = Sheet { file, text, separator, top, columns: Vec::new() };
+        let at = sheet.header_line();
+        sheet.check_quotes(&header, &at)?;
+        for cell in &header {
+            let (key, unit) = heading(cell);
+            let unit = match (unit, Quantity::of(&key)) {
+                (Some(unit), Some(quantity)) => quantity
+                    .factor(unit)
+                    .map_err(|problem| at.error(format!("the column `{key}` {problem}")))?,
+                _ => 1.0,
+            };
+            sheet.columns.push(Column { key, notation: Notation { mark: None, unit } });
+        }
+        let mut numbers = String::new();
+        for (index, (at, row)) in sheet.rows().enumerate() {
+            if index == most_rows {
+                return Err(at.error(format!("this table can have at most {most_rows} rows")));
+            }
+            sheet.check_quotes(&row, &at)?;
+            for (cell, _) in row.iter().zip(&sheet.columns).filter(|(_, it)| Quantity::of(&it.key).is_some())
+            {
+                numbers.extend([cell, " "]);
+            }
+        }
+        let mark = decimal_mark(&numbers);
+        for column in &mut sheet.columns {
+            column.notation.mark = mark;
+        }
+        Ok(sheet)
+    }
+
+    pub(crate) fn header_line(&self) -> Origin {
+        Origin { file: self.file.clone(), line: self.top.1 }
+    }
+
+    /// The rows below the header, without empty ones and comments.
+    pub fn rows(&self) -> impl Iterator<Item = (Origin, StringRecord)> {
+        let has_content = |(_, row): &(usize, StringRecord)| {
+            let is_comment = row.get(0).is_some_and(|first| first.trim_start().starts_with('#'));
+            row.iter().skip(usize::from(is_comment)).any(|cell| !cell.trim().is_empty())
+        };
+        let rows = rows(self.text, self.separator).skip(self.top.0).filter(has_content);
+        rows.map(|(line, row)| (Origin { file: self.file.clone(), line }, row))
+    }
+
+    /// The filled cells of a row, without remarks.
+    pub fn cells<'r>(&self, row: &'r StringRecord, at: &Origin) -> Result<Vec<(&Column, &'r str)>> {
+        let mut cells = Vec::new();
+        for (index, cell) in row.iter().map(str::trim).enumerate().filter(|(_, cell)| !cell.is_empty()) {
+            match self.columns.get(index).filter(|column| !column.key.is_empty()) {
+                Some(column) if REMARKS.contains(&column.key.as_str()) => {}
+                Some(column) => cells.push((column, cell)),
+                // pandas and R write the numbers of the rows in a first column without a heading.
+                None if index == 0 && cell.parse::<usize>().is_ok() => {}
+                None => {
+                    return Err(at.error(format!(
+                        "`{cell}` is in column {}, which has no heading: add one, or put quotation marks around a cell \
+                         that contains the separator",
+                        index + 1
+                    )));
+                }
+            }
+        }
+        Ok(cells)
+    }
+
+    /// The rows under their names. Each row is a table of its filled cells.
+    pub fn entries(&self) -> Result<Vec<Entry>> {
+        let naming = if self.columns.iter().any(|column| column.key == "name") { "name" } else { "id" };
+        let mut entries = Vec::new();
+        for (at, row) in self.rows() {
+            let (mut name, mut cells) = (None, Vec::new());
+            for (column, cell) in self.cells(&row, &at)? {
+                if column.key == naming && name.is_none() {
+                    name = Some(cell.to_owned());
+                } else if column.key != "id" {
+                    let value = Value::Cell(cell.to_owned(), column.notation);
+                    cells.push(Entry { key: column.key.clone(), node: Node { at: at.clone(), value } });
+                }
+            }
+            let Some(key) = name else {
+                return Err(at.error(format!("this row has no `{naming}`: fill it in, or delete the row")));
+            };
+            entries.push(Entry { key, node: Node { at, value: Value::Table(cells) } });
+        }
+        if let [_, .., Entry { key, node }] = &entries[..]
+            && TOTALS.contains(&key.to_lowercase().trim_end_matches(':'))
+        {
+            return Err(node.at.error(format!(
+                "the last row, `{key}`, seems to be a sum: delete it, or move it up if `{key}` is a name"
+            )));
+        }
+        Ok(entries)
+    }
+
+    /// The CSV reader takes everything after an opening quotation mark for one cell, up to any other or the end of the file.
+    fn check_quotes(&self, row: &StringRecord, at: &Origin) -> Result<()> {
+        let separator = char::from(self.separator);
+        let rest = &self.text[row.position().map_or(0, |it| it.byte() as usize)..];
+        let is_row = |line: &str| {
+            self.columns.len() > 2
+                && line.matches(separator).count() + 1 == self.columns.len()
+                && !line.contains(&format!("{separator} "))
+        };
+        for cell in row.iter().filter(|cell| cell.contains(['\n', separator])) {
+            let is_closed = rest.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
+            if !is_closed || cell.lines().skip(1).any(is_row) {
+                let start = String::from_iter(cell.chars().take_while(|it| *it != '\n').take(30));
+                return Err(at.error(format!(
+                    "the quotation mark before `{start}` is not closed at the end of its cell, so the cell swallows what \
+                     follows: close it, or remove it"
+                )));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The key and the unit of a heading such as `Takes (s)`.
+fn heading(cell: &str) -> (String, Option<&str>) {
+    let cell = cell.trim();
+    match cell.strip_suffix([')', ']']).and_then(|open| open.split_once(['(', '['])) {
+        Some((key, unit)) => (key.trim().to_lowercase(), Some(unit)),
+        None => (cell.to_lowercase(), None),
+    }
 }
 
 /// Each row with the line on which it begins.
 fn rows(text: &str, separator: u8) -> impl Iterator<Item = (usize, StringRecord)> {
     let mut builder = ReaderBuilder::new();
-    builder.delimiter(separator).has_headers(false).flexible(true).trim(Trim::All);
+    builder.delimiter(separator).has_headers(false).flexible(true);
     // The reader cannot fail: the text is in memory, is valid UTF-8, and may have rows of any length.
     builder.from_reader(text.as_bytes()).into_records().map_while(|row| row.ok()).map(move |row| {
         let (line, byte) = row.position().map_or((1, 0), |at| (at.line() as usize, at.byte() as usize));
@@ -55,35 +214,4 @@ fn rows(text: &str, separator: u8) -> impl Iterator<Item = (usize, StringRecord)
         let blank_lines = text.as_bytes()[byte..].iter().take_while(|byte| **byte == b'\n').count();
         (line + blank_lines, row)
     })
-}
-
-fn entry(header: &StringRecord, row: &StringRecord, separator: u8, at: Origin) -> Result<Entry> {
-    let (mut name, mut cells) = (None, Vec::new());
-    for (column, cell) in row.iter().enumerate().filter(|(_, cell)| !cell.is_empty()) {
-        let heading = header.get(column).unwrap_or_default();
-        // pandas and R write the numbers of the rows in a first column without a heading.
-        if heading.is_empty() && column == 0 && cell.parse::<usize>().is_ok() {
-            continue;
-        }
-        if REMARKS.iter().any(|remark| remark.eq_ignore_ascii_case(heading)) {
-            continue;
-        }
-        if heading.is_empty() {
-            return Err(at.error(format!(
-                "`{cell}` is in column {}, which has no heading: add one, or put quotation marks around a cell that \
-                 contains the separator",
-                column + 1
-            )));
-        }
-        if is_name(heading) && name.is_none() {
-            name = Some(cell.to_owned());
-            continue;
-        }
-        let value = if separator == b';' { Value::CommaText(cell.into()) } else { Value::Text(cell.into()) };
-        cells.push(Entry { key: heading.to_owned(), node: Node { at: at.clone(), value } });
-    }
-    match name {
-        Some(key) => Ok(Entry { key, node: Node { at, value: Value::Table(cells) } }),
-        None => Err(at.error("this row has no `name`: fill it in, or delete the row")),
-    }
 }

@@ -2,6 +2,7 @@
 
 mod csv;
 mod json;
+mod number;
 mod text;
 mod toml;
 mod tree;
@@ -11,7 +12,9 @@ use std::rc::Rc;
 
 use lamma_world::WorldError;
 
-pub(crate) use self::text::read_text;
+pub(crate) use self::csv::Sheet;
+pub(crate) use self::number::{Notation, Parsed, Quantity};
+pub(crate) use self::text::{read_table, read_text};
 pub(crate) use self::tree::{Entry, Node, Value};
 use crate::error::Result;
 
@@ -23,9 +26,4 @@ pub(crate) fn parse(file: &Path, text: &str) -> Result<Node> {
     }
     let file = Rc::from(file);
     if text.trim_start().starts_with('{') { json::parse(&file, text) } else { toml::parse(&file, text) }
-}
-
-/// Reads a CSV file as a table of rows.
-pub(crate) fn read_csv(file: &Path) -> Result<Vec<Entry>> {
-    csv::parse(&Rc::from(file), &read_text(file)?)
 }

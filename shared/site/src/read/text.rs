@@ -1,18 +1,34 @@
-//! Reads a file in the encodings that editors and spreadsheets use.
+//! Reads a file as text.
 
 use std::io::ErrorKind;
 use std::path::Path;
 
-use lamma_pddl::decode;
+use encoding_rs::{Encoding, UTF_8};
+use lamma_pddl::decode_as;
 use lamma_world::WorldError;
 
 use crate::error::Result;
 
-const MAX_FILE_MIB: u64 = 16;
-/// The characters of Windows-1252 from 0x80 to 0x9f. All others are the same as in Unicode.
-const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
+const MAX_FILE_MIB: u64 = 64;
 
+/// The text of the site file itself.
 pub(crate) fn read_text(file: &Path) -> Result<String> {
+    read(file, UTF_8, "is not UTF-8: save the file as UTF-8")
+}
+
+/// The text of a CSV file. `encoding` is that of the site's key.
+pub(crate) fn read_table(file: &Path, encoding: &'static Encoding) -> Result<String> {
+    let problem = format!(
+        "is not {}: the file seems to be in {} code page. Save it as \"CSV UTF-8\", or name its code page at the top of \
+         the site file, as in encoding = \"windows-1252\" (western Europe, the Americas) or \"windows-1250\" (central Europe)",
+        encoding.name(),
+        if encoding == UTF_8 { "a" } else { "another" }
+    );
+    read(file, encoding, &problem)
+}
+
+/// `problem` is said of the first line that is not in the encoding.
+fn read(file: &Path, encoding: &'static Encoding, problem: &str) -> Result<String> {
     let invalid = |message: String| WorldError::Invalid { path: file.to_owned(), message };
     let io = |source: std::io::Error| match source.kind() {
         ErrorKind::NotFound => invalid("there is no such file: check the path".into()),
@@ -26,21 +42,19 @@ pub(crate) fn read_text(file: &Path) -> Result<String> {
         return Err(invalid(format!("the file is larger than {MAX_FILE_MIB} MiB: describe a smaller site")));
     }
     let bytes = std::fs::read(file).map_err(io)?;
-    let is_utf16 = bytes.starts_with(&[0xff, 0xfe]) || bytes.starts_with(&[0xfe, 0xff]);
-    if !is_utf16 && bytes.contains(&0) {
-        return Err(invalid("this is not a text file: save it as UTF-8, or a spreadsheet as CSV".into()));
+    if Encoding::for_bom(&bytes).is_none() && encoding.is_ascii_compatible() {
+        if bytes.contains(&0) {
+            return Err(invalid("this is not a text file: save it as UTF-8, or a spreadsheet as CSV".into()));
+        }
+        // A code page has a letter for nearly every byte, so it would garble this file without an error.
+        if encoding != UTF_8 && !bytes.is_ascii() && str::from_utf8(&bytes).is_ok() {
+            return Err(invalid(format!(
+                "this file is in UTF-8, but `encoding` says {}: save all tables as \"CSV UTF-8\", and remove that key",
+                encoding.name()
+            )));
+        }
     }
-    let text = if is_utf16 || std::str::from_utf8(&bytes).is_ok() {
-        decode(&bytes).into_owned()
-    } else {
-        // Excel's plain "CSV" format uses this encoding in western Europe and the Americas.
-        decode(String::from_iter(bytes.into_iter().map(windows_1252)).as_bytes()).into_owned()
-    };
+    let text = decode_as(&bytes, encoding).map_err(|line| invalid(format!("line {line} {problem}")))?;
     // Text that was copied from a web page is often indented with no-break spaces.
     Ok(text.replace('\u{a0}', " ").replace("\r\n", "\n"))
-}
-
-fn windows_1252(byte: u8) -> char {
-    let special = byte.checked_sub(0x80).and_then(|at| WINDOWS_1252.chars().nth(at.into()));
-    special.unwrap_or(char::from(byte))
 }

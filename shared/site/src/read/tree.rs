@@ -1,5 +1,6 @@
 //! The values of a file, whatever its format.
 
+use super::number::Notation;
 use crate::error::Origin;
 
 #[derive(Clone, Debug)]
@@ -15,8 +16,8 @@ pub(crate) enum Value {
     Flag(bool),
     Number(f64),
     Text(String),
-    /// A cell of a CSV file with semicolons, which spreadsheets write where the comma is the decimal mark.
-    CommaText(String),
+    /// A cell of a CSV file, and how its column writes numbers.
+    Cell(String, Notation),
     List(Vec<Node>),
     /// In the order of the file. A key may occur twice.
     Table(Vec<Entry>),

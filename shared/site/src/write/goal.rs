@@ -29,10 +29,13 @@ impl Goal {
     }
 }
 
-/// For each job: whether it has no reward, or must come before one that has none.
+/// For each job: whether it has no reward, finds another, or must come before such a job.
 fn required(site: &Site) -> Vec<bool> {
     let before = site.predecessors();
     let mut is_required = Vec::from_iter(site.jobs.iter().map(|job| job.reward.is_none() && !job.is_implied));
+    for finder in site.jobs.iter().filter_map(|job| job.found_by) {
+        is_required[finder] = true;
+    }
     let mut open = Vec::from_iter((0..site.jobs.len()).filter(|&job| is_required[job]));
     while let Some(job) = open.pop() {
         for &first in &before[job] {

@@ -1,23 +1,26 @@
 //! Writes the files of a site's world, with only the features that the site uses.
 
+mod durations;
 mod goal;
+mod offers;
 mod pddl;
+mod settings;
 mod symbols;
 mod travel;
 mod work;
 
 use std::collections::BTreeSet;
-use std::fmt::Write;
 use std::path::Path;
 
+use lamma_pddl::MAX_TOKENS;
+use lamma_pddl::source::MAX_SOURCE_BYTES;
 use lamma_world::domain_files;
 
-use self::goal::final_place;
 use self::pddl::{Goal, Pddl};
 use self::symbols::Symbols;
-use self::work::{ON_LOST, WorkWriter};
+use self::work::WorkWriter;
 use crate::moves::Network;
-use crate::names::Label;
+use crate::names::{Label, Namer};
 use crate::site::Site;
 
 /// The tools that some job needs.
@@ -25,9 +28,14 @@ pub(crate) fn used_tools(site: &Site) -> BTreeSet<usize> {
     site.jobs.iter().filter_map(|job| site.verbs[job.verb].tool).collect()
 }
 
-/// The name and the text of each file.
-pub(crate) fn files(site: &Site, network: &Network, folder: &Path) -> Vec<(&'static str, String)> {
-    let (mut pddl, mut symbols) = (Pddl::default(), Symbols::of(site));
+/// The name and the text of each file. `None` if lamma could not read them, because they are too large.
+pub(crate) fn files(
+    site: &Site,
+    network: &Network,
+    namer: Namer,
+    folder: &Path,
+) -> Option<Vec<(&'static str, String)>> {
+    let (mut pddl, mut symbols) = (Pddl::default(), Symbols::of(site, namer));
     pddl.require(&[":typing", ":durative-actions", ":fluents"]);
     travel::write_travel(&mut pddl, site, network);
     let tools = used_tools(site);
@@ -53,35 +61,22 @@ pub(crate) fn files(site: &Site, network: &Network, folder: &Path) -> Vec<(&'sta
     if !tools.is_empty() {
         objects.push(("no-tool".into(), "tool".into()));
     }
-    let mut files = domain_files(folder, &pddl.domain(&symbols.types, &objects));
-    files.extend([
-        ("problem.pddl", pddl.problem(&objects, &goal)),
-        ("world.toml", settings(site, labels.iter().map(|(label, _)| *label))),
-    ]);
-    files
+    let types = symbols.types.iter().map(|(name, parent)| (symbols.own(name).to_owned(), parent.clone()));
+    let domain = symbols.with_own_names(pddl.domain(&Vec::from_iter(types), &objects));
+    let problem = symbols.with_own_names(pddl.problem(&objects, &goal));
+    let settings = settings::settings(site, &symbols, labels.iter().map(|(label, _)| *label));
+    if pddl.is_too_large() || ![&domain, &problem, &settings].into_iter().all(|text| is_readable(text)) {
+        return None;
+    }
+    let mut files = domain_files(folder, &domain);
+    files.extend([("problem.pddl", problem), ("world.toml", settings)]);
+    Some(files)
 }
 
-fn settings<'a>(site: &Site, labels: impl Iterator<Item = &'a Label>) -> String {
-    let mut text = String::from("version = 1\nagent_types = [\"robot\"]\ntime_unit = \"1s\"\n");
-    if site.jobs.iter().any(|job| site.verbs[job.verb].is_carry()) {
-        let _ = writeln!(text, "on_lost = \"{ON_LOST}\"");
-    }
-    let respelled = Vec::from_iter(labels.filter(|label| label.is_respelled()));
-    if !respelled.is_empty() {
-        text.push_str("\n[names]\n");
-    }
-    for label in respelled {
-        let _ = writeln!(text, "{} = [{}]", label.name, toml::Value::from(label.text.as_str()));
-    }
-    if site.robots.iter().any(|robot| robot.end.is_some()) {
-        text.push_str("\n[final_places]\n");
-    }
-    for robot in &site.robots {
-        text.extend(final_place(site, robot).map(|fact| format!("{} = \"{fact}\"\n", robot.label.name)));
-    }
-    text.push_str("\n[positions]\n");
-    for place in &site.places {
-        let _ = writeln!(text, "{} = {:?}", place.label.name, place.position);
-    }
-    text
+/// Whether a text stays within the parser's limits, with room for the line that marks it as generated.
+fn is_readable(text: &str) -> bool {
+    const MARGIN: usize = 1_000;
+    let is_short = text.len() + MARGIN < MAX_TOKENS;
+    let tokens = || text.split_ascii_whitespace().count() + text.matches(['(', ')']).count();
+    is_short || text.len() + MARGIN < MAX_SOURCE_BYTES && tokens() + MARGIN < MAX_TOKENS
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use indexmap::{IndexMap, IndexSet};
+use lamma_pddl::source::MAX_SOURCE_BYTES;
 
 const LINE_WIDTH: usize = 110;
 const METRIC: &str = "\n  ; The reward of the optional jobs that are left out.\n  (:metric minimize";
@@ -16,6 +17,10 @@ pub(super) struct Pddl {
     actions: Vec<String>,
     /// The initial facts under their predicate or function.
     init: IndexMap<String, Vec<String>>,
+    /// Their length in bytes.
+    size: usize,
+    /// Whether robots act only while they are `on-shift`.
+    pub has_shifts: bool,
     /// The objects that actions name, which must be constants of the domain.
     pub constants: BTreeSet<String>,
 }
@@ -35,22 +40,6 @@ pub(super) struct Action {
     pub duration: String,
     pub conditions: Vec<String>,
     pub effects: Vec<String>,
-}
-
-impl Action {
-    /// Keeps these robots at `?p`, and from doing anything else there. Moves need no such condition, since a robot that moves is
-    /// at no place.
-    pub(crate) fn occupying(mut self, robots: &[impl AsRef<str>]) -> Action {
-        let (mut conditions, mut effects) = (Vec::new(), Vec::new());
-        for robot in robots.iter().map(AsRef::as_ref) {
-            let free = format!("(robot-free {robot})");
-            conditions.extend([over_all(format!("(robot-at {robot} ?p)")), at_start(&free)]);
-            effects.extend([at_start(format!("(not {free})")), at_end(&free)]);
-        }
-        self.conditions.splice(..0, conditions);
-        self.effects.splice(..0, effects);
-        self
-    }
 }
 
 pub(super) fn at_start(formula: impl AsRef<str>) -> String {
@@ -97,11 +86,37 @@ impl Pddl {
     }
 
     fn initially(&mut self, group: &str, item: String) {
-        self.init.entry(group.to_owned()).or_default().push(item);
+        if !self.is_too_large() {
+            self.size += item.len();
+            self.init.entry(group.to_owned()).or_default().push(item);
+        }
     }
 
-    pub fn action(&mut self, action: Action) {
-        let Action { comment, name, parameters, duration, conditions, effects } = action;
+    /// Whether no parser would read the problem. Further facts are then dropped.
+    pub(crate) fn is_too_large(&self) -> bool {
+        self.size > MAX_SOURCE_BYTES
+    }
+
+    /// Adds an action that keeps these robots at `?p`, and from doing anything else there. Moves need no such condition, since a
+    /// robot that moves is at no place.
+    pub(crate) fn stationary_action(&mut self, mut action: Action, robots: &[impl AsRef<str>]) {
+        let (mut conditions, mut effects) = (Vec::new(), Vec::new());
+        for robot in robots.iter().map(AsRef::as_ref) {
+            let free = format!("(robot-free {robot})");
+            conditions.extend([over_all(format!("(robot-at {robot} ?p)")), at_start(&free)]);
+            effects.extend([at_start(format!("(not {free})")), at_end(&free)]);
+        }
+        action.conditions.splice(..0, conditions);
+        action.effects.splice(..0, effects);
+        self.action(action, robots);
+    }
+
+    /// Adds an action of these robots.
+    pub fn action(&mut self, action: Action, robots: &[impl AsRef<str>]) {
+        let Action { comment, name, parameters, duration, mut conditions, effects } = action;
+        if self.has_shifts {
+            conditions.extend(robots.iter().map(|robot| over_all(format!("(on-shift {})", robot.as_ref()))));
+        }
         let (conditions, effects) = (conditions.join("\n      "), effects.join("\n      "));
         self.actions.push(format!(
             "  ; {comment}\n  (:durative-action {name}\n    :parameters ({parameters})\n    :duration (= ?duration \

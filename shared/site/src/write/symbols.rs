@@ -1,16 +1,19 @@
-//! Chooses the names of the types and predicates that derive from the user's words.
+//! Chooses the names of the types and predicates. They give way to the user's verbs and objects.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexMap;
 
-use crate::names::is_reserved;
-use crate::site::{Location, Site};
+use crate::names::{Namer, pddl_name};
+use crate::site::{Location, Object, Site};
 
-/// The predicates and functions with fixed names.
-const FIXED: &str = "robot-at speed distance lane airway charge drain recharge-time charger-free rack-at \
-                     change-time has-tool item-at carries weight payload carried-weight target-at station-free \
-                     may-pick-up may-put-down robot-free item-left";
+/// The types, predicates and functions whose names do not derive from the user's words.
+const FIXED: &str = "aerial ground place target item tool robot-at speed distance air-distance lane airway charge drain \
+                     recharge-time charger-free rack-at change-time has-tool item-at carries weight payload \
+                     carried-weight target-at station-free may-pick-up may-put-down robot-free item-left on-shift";
+/// The most types that derive from the names of objects. A domain can have 1,024 types in all.
+const MOST_STEMS: usize = 750;
 
 pub(super) struct Symbols {
     /// Each type with its supertype.
@@ -19,9 +22,13 @@ pub(super) struct Symbols {
     pub kinds: BTreeMap<usize, String>,
     /// The type of each job's object.
     pub objects: Vec<String>,
+    /// The types of objects that PDDL spells differently, each with the user's spelling.
+    pub respelled: Vec<(String, String)>,
     /// For each verb, the predicate of its result.
     pub done: Vec<String>,
-    taken: BTreeSet<String>,
+    /// The fixed symbols whose names the user has taken, each with its replacement.
+    replaced: BTreeMap<&'static str, String>,
+    namer: Namer,
 }
 
 pub(super) fn robot_type(flies: bool) -> &'static str {
@@ -29,52 +36,105 @@ pub(super) fn robot_type(flies: bool) -> &'static str {
 }
 
 impl Symbols {
-    pub fn of(site: &Site) -> Symbols {
-        let taken = FIXED.split_whitespace().map(String::from).collect();
+    /// `namer` has the names of the site's verbs and objects.
+    pub fn of(site: &Site, mut namer: Namer) -> Symbols {
+        let lost = Vec::from_iter(FIXED.split(' ').filter(|symbol| !namer.take(symbol)));
+        let replaced = lost.into_iter().map(|it| (it, namer.claim(&format!("site-{it}"), "own"))).collect();
+        let done = site.verbs.iter().map(|verb| namer.claim(&pddl_name(&verb.done), "done")).collect();
         let mut symbols = Symbols {
-            types: Vec::new(),
+            types: vec![("place".into(), "object".into()), ("robot".into(), "object".into())],
             kinds: BTreeMap::new(),
             objects: Vec::new(),
-            done: Vec::new(),
-            taken,
+            respelled: Vec::new(),
+            done,
+            replaced,
+            namer,
         };
-        symbols.done = site.verbs.iter().map(|verb| symbols.claim(&verb.done, "done")).collect();
-        // Some planners keep types and objects in one namespace, and an instruction could not tell them apart either.
-        let places = site.places.iter().map(|it| &it.label);
-        let others = site.robots.iter().map(|it| &it.label).chain(site.tools.iter().map(|it| &it.label));
-        let labels = places.chain(others).chain(site.objects.iter().map(|it| &it.label));
-        symbols.taken.extend(labels.map(|label| label.name.clone()));
-        let mut types =
-            IndexMap::<String, &str>::from_iter([("place".into(), "object"), ("robot".into(), "object")]);
         for (robot, kind) in site.team() {
             if !symbols.kinds.contains_key(&robot.kind) {
                 let name = symbols.claim(&kind.label.name, "kind");
-                types.insert(robot_type(kind.flies).into(), "robot");
-                types.insert(name.clone(), robot_type(kind.flies));
+                symbols.declare(robot_type(kind.flies), "robot");
+                symbols.declare(&name, robot_type(kind.flies));
                 symbols.kinds.insert(robot.kind, name);
             }
         }
-        for object in &site.objects {
-            let general = if matches!(object.location, Location::Carried { .. }) { "item" } else { "target" };
-            types.entry(general.into()).or_insert("object");
-            // `panel3` is a `panel`, so that "every panel" is understood.
-            let stem =
-                object.label.name.trim_end_matches(|c: char| c.is_ascii_digit() || c == '-' || c == '_');
-            let is_free = !is_reserved(stem) && !symbols.taken.contains(stem);
-            let has_own_type = is_free && *types.entry(stem.into()).or_insert(general) == general;
-            symbols.objects.push(if has_own_type { stem } else { general }.into());
-        }
-        symbols.taken.extend(types.keys().cloned());
-        symbols.types = types.into_iter().map(|(name, parent)| (name, parent.into())).collect();
+        symbols.type_objects(site);
         symbols
     }
 
-    /// The wanted name, with the suffix added until it is unused.
-    pub(crate) fn claim(&mut self, wanted: &str, suffix: &str) -> String {
-        let mut name = wanted.to_owned();
-        while is_reserved(&name) || !self.taken.insert(name.clone()) {
-            name = format!("{name}-{suffix}");
+    fn declare(&mut self, name: &str, parent: &str) {
+        if self.types.iter().all(|(known, _)| known != name) {
+            self.types.push((name.into(), parent.into()));
         }
-        name
     }
+
+    /// `panel3` is a `panel`, so that "every panel" is understood.
+    fn type_objects(&mut self, site: &Site) {
+        let general = |object: &Object| {
+            if matches!(object.location, Location::Carried { .. }) { "item" } else { "target" }
+        };
+        let mut counts: IndexMap<&str, usize> = IndexMap::new();
+        for object in &site.objects {
+            *counts.entry(stem(&object.label.key)).or_default() += 1;
+        }
+        if counts.len() > MOST_STEMS {
+            counts.retain(|_, count| *count > 1);
+            counts.sort_by_cached_key(|_, count| Reverse(*count));
+            counts.truncate(MOST_STEMS);
+        }
+        // An instruction could not tell a type from an object with the same name.
+        let places = site.places.iter().map(|it| &it.label);
+        let others = site.robots.iter().map(|it| &it.label).chain(site.tools.iter().map(|it| &it.label));
+        let labels = places.chain(others).chain(site.objects.iter().map(|it| &it.label));
+        let mut unusable = BTreeSet::from_iter(labels.map(|label| label.key.as_str()));
+        unusable.extend(FIXED.split(' ').chain(["robot", "object"]));
+        unusable.extend(self.kinds.keys().map(|&kind| site.kinds[kind].label.key.as_str()));
+        let mut generals = BTreeSet::new();
+        let mut types: BTreeMap<&str, (String, &str)> = BTreeMap::new();
+        for object in &site.objects {
+            let (key, general) = (stem(&object.label.key), general(object));
+            if generals.insert(general) {
+                self.declare(general, "object");
+            }
+            if counts.contains_key(key) && !unusable.contains(key) && !types.contains_key(key) {
+                let (name, written) = (self.claim(&pddl_name(key), "type"), stem(&object.label.text));
+                if name != key {
+                    self.respelled.push((name.clone(), written.to_owned()));
+                }
+                self.declare(&name, general);
+                types.insert(key, (name, general));
+            }
+            self.objects.push(match types.get(key) {
+                Some((name, parent)) if *parent == general => name.clone(),
+                _ => general.to_owned(),
+            });
+        }
+    }
+
+    /// The wanted name, or else one with the suffix.
+    pub(crate) fn claim(&mut self, wanted: &str, suffix: &str) -> String {
+        self.namer.claim(wanted, suffix)
+    }
+
+    /// The name of a fixed symbol in this world.
+    pub fn own<'a>(&'a self, symbol: &'a str) -> &'a str {
+        self.replaced.get(symbol).map_or(symbol, String::as_str)
+    }
+
+    /// PDDL with the fixed symbols under their names in this world. A symbol follows `(` or `- `, and an object or an action
+    /// never does.
+    pub(crate) fn with_own_names(&self, mut text: String) -> String {
+        for (symbol, name) in &self.replaced {
+            text = text.replace(&format!("({symbol} "), &format!("({name} "));
+            for end in [' ', ')', '\n'] {
+                text = text.replace(&format!(" - {symbol}{end}"), &format!(" - {name}{end}"));
+            }
+        }
+        text
+    }
+}
+
+/// A name without the number at its end.
+fn stem(name: &str) -> &str {
+    name.trim_end_matches(|it: char| it.is_ascii_digit() || "-_ ".contains(it))
 }

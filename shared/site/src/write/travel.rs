@@ -1,67 +1,77 @@
-//! Writes how robots move, recharge and change tools.
+//! Writes when robots work, and how they move, recharge and change tools.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::pddl::{Action, Pddl, at_end, at_start};
 use super::symbols::robot_type;
-use crate::moves::{Moves, Network, distance};
+use crate::moves::{Moves, Network};
 use crate::site::Site;
 
 pub(super) fn write_travel(pddl: &mut Pddl, site: &Site, network: &Network) {
     pddl.predicate("robot-at", "?r - robot ?p - place");
     pddl.predicate("robot-free", "?r - robot");
     pddl.function("speed", "?r - robot");
-    pddl.function("distance", "?from ?to - place");
     for (robot, kind) in site.team() {
         pddl.fact("robot-at", &[&robot.label.name, site.place_name(robot.at)]);
         pddl.fact("robot-free", &[&robot.label.name]);
         pddl.value("speed", &[&robot.label.name], kind.speed);
     }
-    let draining =
-        BTreeSet::from_iter(site.team().filter(|(_, it)| it.battery.is_some()).map(|(_, it)| it.flies));
-    let mut pairs = BTreeSet::new();
-    for flies in [false, true] {
-        if let Some(moves) = network.moves(flies) {
-            write_move(pddl, site, moves, flies, draining.contains(&flies));
-            pairs.extend(both_ways(moves));
+    pddl.has_shifts = site.robots.iter().any(|robot| robot.shift.is_some());
+    if pddl.has_shifts {
+        pddl.predicate("on-shift", "?r - robot");
+        for robot in &site.robots {
+            let opens = robot.shift.map(|[start, _]| start).filter(|start| *start > 0.0);
+            pddl.window("on-shift", &robot.label.name, opens, robot.shift.map(|[_, end]| end));
         }
     }
-    for (from, to) in pairs {
-        pddl.value("distance", &[site.place_name(from), site.place_name(to)], distance(site, from, to));
+    let draining =
+        BTreeSet::from_iter(site.team().filter(|(_, it)| it.battery.is_some()).map(|(_, it)| it.flies));
+    let mut lengths = BTreeMap::new();
+    for flies in [false, true] {
+        let Some(moves) = network.moves(flies) else { continue };
+        // A table may give a lane another length than the straight line.
+        let differs = flies && moves.is_straight && !site.distances.is_empty() && network.ground.is_some();
+        let function = if differs { "air-distance" } else { "distance" };
+        pddl.function(function, "?from ?to - place");
+        write_move(pddl, site, moves, function, flies, draining.contains(&flies));
+        lengths.extend(moves.lanes.iter().map(|lane| ((function, lane.from, lane.to), lane.length)));
+    }
+    for ((function, from, to), length) in lengths {
+        pddl.value(function, &[site.place_name(from), site.place_name(to)], length);
     }
     if !draining.is_empty() {
         write_batteries(pddl, site, &draining);
     }
 }
 
-fn both_ways(moves: &Moves) -> impl Iterator<Item = (usize, usize)> {
-    moves.pairs.iter().flat_map(|&(a, b)| [(a, b), (b, a)])
-}
-
-fn write_move(pddl: &mut Pddl, site: &Site, moves: &Moves, flies: bool, drains: bool) {
+/// `distance` is the function for the lengths of the moves.
+fn write_move(pddl: &mut Pddl, site: &Site, moves: &Moves, distance: &str, flies: bool, drains: bool) {
     let (name, link) = if flies { ("fly", "airway") } else { ("drive", "lane") };
     let mut conditions = vec![at_start("(robot-at ?r ?from)")];
     let mut effects = vec![at_start("(not (robot-at ?r ?from))"), at_end("(robot-at ?r ?to)")];
     let comment = if moves.is_complete {
         pddl.require(&[":negative-preconditions", ":equality"]);
         conditions.push(at_start("(not (= ?from ?to))"));
-        "Move in a straight line to any other place.".to_owned()
+        format!(
+            "Move {} to any other place.",
+            if moves.is_straight { "in a straight line" } else { "directly" }
+        )
     } else {
         pddl.predicate(link, "?from ?to - place");
-        for (from, to) in both_ways(moves) {
-            pddl.fact(link, &[site.place_name(from), site.place_name(to)]);
+        for lane in &moves.lanes {
+            pddl.fact(link, &[site.place_name(lane.from), site.place_name(lane.to)]);
         }
         conditions.push(at_start(format!("({link} ?from ?to)")));
         format!("Move along one {link}.")
     };
     if drains {
-        let used = "(* (distance ?from ?to) (drain ?r))";
+        let used = format!("(* ({distance} ?from ?to) (drain ?r))");
         conditions.push(at_start(format!("(>= (charge ?r) {used})")));
         effects.push(at_end(format!("(decrease (charge ?r) {used})")));
     }
     let parameters = format!("?r - {} ?from ?to - place", robot_type(flies));
-    let duration = "(/ (distance ?from ?to) (speed ?r))".into();
-    pddl.action(Action { comment, name: name.into(), parameters, duration, conditions, effects });
+    let duration = format!("(/ ({distance} ?from ?to) (speed ?r))");
+    pddl.action(Action { comment, name: name.into(), parameters, duration, conditions, effects }, &["?r"]);
 }
 
 /// `draining` says for which values of `flies` some robot has a range.
@@ -96,7 +106,7 @@ fn write_batteries(pddl: &mut Pddl, site: &Site, draining: &BTreeSet<bool>) {
             at_end("(assign (charge ?r) 100)"),
         ],
     };
-    pddl.action(recharge.occupying(&["?r"]));
+    pddl.stationary_action(recharge, &["?r"]);
 }
 
 pub(super) fn write_tools(pddl: &mut Pddl, site: &Site, used: &BTreeSet<usize>) {
@@ -119,5 +129,5 @@ pub(super) fn write_tools(pddl: &mut Pddl, site: &Site, used: &BTreeSet<usize>) 
         conditions: vec![at_start("(rack-at ?new ?p)"), at_start("(has-tool ?r ?old)")],
         effects: vec![at_start("(not (has-tool ?r ?old))"), at_end("(has-tool ?r ?new)")],
     };
-    pddl.action(change.occupying(&["?r"]));
+    pddl.stationary_action(change, &["?r"]);
 }

@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::durations::DurationWriter;
+use super::offers::{Offer, common, offers};
 use super::pddl::{Action, Pddl, at_end, at_start, over_all};
 use super::symbols::Symbols;
-use crate::site::{Job, Location, Site, Verb};
+use crate::names::pddl_name;
+use crate::site::{Job, Kind, Location, Robot, Site, Verb};
 
 pub(super) const ON_LOST: &str = "drop-load";
 const DROP_LOAD: &str = "  ; The simulator applies this action to a lost robot (see on_lost in world.toml).
@@ -36,14 +39,6 @@ pub(super) struct WorkWriter<'a> {
     /// The predicate of each skill that has been written.
     skills: BTreeMap<&'a str, String>,
     stations: BTreeSet<usize>,
-}
-
-/// An object on which a verb may be done, and how.
-struct Offer<'a> {
-    object: &'a str,
-    takes: f64,
-    earliest: Option<f64>,
-    deadline: Option<f64>,
 }
 
 /// The fact that holds once the job is done.
@@ -84,7 +79,7 @@ impl<'a> WorkWriter<'a> {
         let (mut conditions, mut effects) = (Vec::new(), Vec::new());
         for (position, (robot, skill)) in robots.iter().zip(&verb.crew).enumerate() {
             conditions.push(at_start(format!("({} {robot})", self.skill(skill))));
-            for other in &robots[..position] {
+            for other in robots[..position].iter().filter(|_| !verb.shares_robots) {
                 self.pddl.require(&[":negative-preconditions", ":equality"]);
                 conditions.push(at_start(format!("(not (= {other} {robot}))")));
             }
@@ -94,17 +89,24 @@ impl<'a> WorkWriter<'a> {
         }
         let comment = if verb.stations.is_empty() {
             conditions.push(at_start("(target-at ?x ?p)"));
-            let who = if robots.len() > 1 { "A crew works" } else { "A robot works" };
-            format!("{who} on ?x at its place.")
+            match (robots.len(), verb.shares_robots) {
+                (1, _) => "A robot works on ?x at its place.",
+                (_, false) => "A crew works on ?x at its place.",
+                (_, true) => {
+                    "Robots work on ?x at its place. One robot may stand for several of the parameters."
+                }
+            }
+            .to_owned()
         } else {
             conditions
                 .extend([at_start(format!("({} ?p)", self.stations(verb))), at_start("(station-free ?p)")]);
             effects.extend([at_start("(not (station-free ?p))"), at_end("(station-free ?p)")]);
             "A robot works on ?x at a station, which serves one robot at a time.".to_owned()
         };
-        let offers = self.offers(verb, jobs);
+        let offers = offers(site, self.symbols, verb, jobs);
+        conditions.extend(self.permissions(verb, &offers, &robots));
         // Without a place or a common duration, nothing else would tell which objects the verb applies to.
-        if !verb.stations.is_empty() || common_duration(&offers).is_none() {
+        if !verb.stations.is_empty() || common(&offers, |offer| offer.takes).is_none() {
             let predicate = self.symbols.claim(&format!("to-{name}"), "job");
             self.pddl.predicate(&predicate, "?x - target");
             for offer in &offers {
@@ -126,12 +128,12 @@ impl<'a> WorkWriter<'a> {
         self.pddl.predicate(&done, "?x - target");
         effects.push(at_end(format!("({done} ?x)")));
         let parameters = format!("{} - robot ?x - target ?p - place", robots.join(" "));
-        let duration = self.duration(name, "target", &offers);
+        let duration = self.duration(verb, &offers, &robots);
         let work = Action { comment, name: name.clone(), parameters, duration, conditions, effects };
-        self.pddl.action(work.occupying(&robots));
+        self.pddl.stationary_action(work, &robots);
     }
 
-    fn carry(&mut self, verb: &Verb, jobs: &[&'a Job]) {
+    fn carry(&mut self, verb: &'a Verb, jobs: &[&'a Job]) {
         let site = self.site;
         self.pddl.predicate("item-at", "?x - item ?p - place");
         self.pddl.predicate("carries", "?r - robot ?x - item");
@@ -148,10 +150,11 @@ impl<'a> WorkWriter<'a> {
                 self.pddl.value("weight", &[&object.label.name], weight);
             }
         }
-        let offers = self.offers(verb, jobs);
+        let (offers, robots) = (offers(site, self.symbols, verb, jobs), [String::from("?r")]);
         let fits = "(<= (+ (carried-weight ?r) (weight ?x)) (payload ?r))";
         let mut to_load = vec![at_start("(item-at ?x ?p)"), at_start(fits)];
         let mut to_unload = vec![at_start("(carries ?r ?x)")];
+        to_load.extend(self.permissions(verb, &offers, &robots));
         to_load.extend(self.order(jobs));
         if offers.iter().any(|offer| offer.earliest.is_some()) {
             self.pddl.predicate("may-pick-up", "?x - item");
@@ -169,7 +172,7 @@ impl<'a> WorkWriter<'a> {
             to_unload.push(over_all("(may-put-down ?x)"));
         }
         let parameters = String::from("?r - robot ?x - item ?p - place");
-        let duration = self.duration("handling", "item", &offers);
+        let duration = self.duration(verb, &offers, &robots);
         let pick_up = Action {
             comment: "A robot can carry several items, up to its payload.".into(),
             name: "pick-up".into(),
@@ -190,60 +193,69 @@ impl<'a> WorkWriter<'a> {
             ];
             let (parameters, duration) = (parameters.clone(), duration.clone());
             Action { comment: comment.into(), name: name.into(), parameters, duration, conditions, effects }
-                .occupying(&["?r"])
         };
-        self.pddl.action(pick_up.occupying(&["?r"]));
-        self.pddl.action(unload("put-down", "Unload one item.", to_unload, "item-at"));
+        self.pddl.stationary_action(pick_up, &robots);
+        self.pddl.stationary_action(unload("put-down", "Unload one item.", to_unload, "item-at"), &robots);
         if has_deadlines {
             self.pddl.require(&[":negative-preconditions"]);
             self.pddl.predicate("item-left", "?x - item ?p - place");
             let comment = "Unload an item that is too late. This never delivers it.";
-            let mut name = String::from("set-down");
-            while site.verbs.iter().any(|verb| verb.label.name == name) {
-                name.push_str("-late");
-            }
-            self.pddl.action(unload(&name, comment, vec![at_start("(carries ?r ?x)")], "item-left"));
+            let name = self.symbols.claim("set-down", "late");
+            let set_down = unload(&name, comment, vec![at_start("(carries ?r ?x)")], "item-left");
+            self.pddl.stationary_action(set_down, &robots);
         }
         self.pddl.require(&[":conditional-effects"]);
         self.pddl.verbatim_action(if has_deadlines { DROP_TIMED_LOAD } else { DROP_LOAD });
     }
 
-    /// The verb's jobs, followed by the other objects of their types, so that "wash every panel" can include a panel
-    /// that has no washing job.
-    fn offers(&self, verb: &Verb, jobs: &[&Job]) -> Vec<Offer<'a>> {
-        let site = self.site;
-        let mut offers = Vec::from_iter(jobs.iter().map(|job| Offer {
-            object: site.object_name(job.object),
-            takes: job.takes,
-            earliest: job.earliest,
-            deadline: job.deadline,
-        }));
-        let Some(takes) = common_duration(&offers).or(verb.takes) else { return offers };
-        let own = BTreeSet::from_iter(jobs.iter().map(|job| job.object));
-        let types = BTreeSet::from_iter(own.iter().map(|&object| &self.symbols.objects[object]));
-        for (index, object) in site.objects.iter().enumerate() {
-            let needs_station = object.location == Location::Station;
-            if !own.contains(&index)
-                && types.contains(&self.symbols.objects[index])
-                && needs_station != verb.stations.is_empty()
-            {
-                offers.push(Offer { object: &object.label.name, takes, earliest: None, deadline: None });
-            }
+    /// The duration of an action with these robot parameters.
+    fn duration(&mut self, verb: &Verb, offers: &[Offer<'_>], seats: &[String]) -> String {
+        let (stem, object_type) =
+            if verb.is_carry() { ("handling", "item") } else { (verb.label.name.as_str(), "target") };
+        let objects = offers.iter().map(|offer| (offer.object, offer.takes)).collect();
+        let robots = self.candidates(verb).map(|(_, robot)| robot).collect();
+        DurationWriter {
+            pddl: &mut *self.pddl,
+            symbols: &mut *self.symbols,
+            stem,
+            object_type,
+            objects,
+            robots,
         }
-        offers
+        .write(seats)
     }
 
-    /// A number if all objects take the same time, or else a function of the object.
-    fn duration(&mut self, name: &str, kind: &str, offers: &[Offer<'_>]) -> String {
-        if let Some(takes) = common_duration(offers) {
-            return takes.to_string();
+    /// The robots that have one of the verb's skills, with their indices.
+    fn candidates(&self, verb: &Verb) -> impl Iterator<Item = (usize, &'a Robot)> + use<'a> {
+        let suits =
+            |kind: &Kind| verb.is_carry() || verb.crew.iter().any(|skill| kind.skills.contains(skill));
+        let kinds = Vec::from_iter(self.site.kinds.iter().map(suits));
+        self.site.robots.iter().enumerate().filter(move |(_, robot)| kinds[robot.kind])
+    }
+
+    /// The conditions for `by`, if some offer has it.
+    fn permissions(&mut self, verb: &Verb, offers: &[Offer<'_>], seats: &[String]) -> Vec<String> {
+        let shared = common(offers, |offer| offer.by);
+        if shared == Some(None) {
+            return Vec::new();
         }
-        let function = self.symbols.claim(&format!("{name}-time"), "job");
-        self.pddl.function(&function, &format!("?x - {kind}"));
+        let predicate = self.symbols.claim(&format!("{}-by", verb.label.name), "job");
+        let (offers, arity, parameter, argument) = match (shared, verb.is_carry()) {
+            (Some(_), _) => (&offers[..1], 1, "", ""),
+            (None, true) => (offers, 2, " ?x - item", " ?x"),
+            (None, false) => (offers, 2, " ?x - target", " ?x"),
+        };
+        self.pddl.predicate(&predicate, &format!("?r - robot{parameter}"));
+        let anyone = BTreeSet::from_iter(self.candidates(verb).map(|(index, _)| index));
         for offer in offers {
-            self.pddl.value(&function, &[offer.object], offer.takes);
+            if self.pddl.is_too_large() {
+                break;
+            }
+            for &robot in offer.by.map_or(&anyone, |crowd| &**crowd) {
+                self.pddl.fact(&predicate, &[&self.site.robots[robot].label.name, offer.object][..arity]);
+            }
         }
-        format!("({function} ?x)")
+        seats.iter().map(|seat| at_start(format!("({predicate} {seat}{argument})"))).collect()
     }
 
     /// The conditions for each job's own `after`. They name their objects, because a `forall` over a relation would
@@ -270,7 +282,7 @@ impl<'a> WorkWriter<'a> {
         if let Some(predicate) = self.skills.get(skill) {
             return predicate.clone();
         }
-        let predicate = self.symbols.claim(&format!("can-{skill}"), "skill");
+        let predicate = self.symbols.claim(&format!("can-{}", pddl_name(skill)), "skill");
         self.pddl.predicate(&predicate, "?r - robot");
         for (robot, _) in self.site.team().filter(|(_, kind)| kind.skills.iter().any(|own| own == skill)) {
             self.pddl.fact(&predicate, &[&robot.label.name]);
@@ -292,9 +304,4 @@ impl<'a> WorkWriter<'a> {
         }
         predicate
     }
-}
-
-fn common_duration(offers: &[Offer<'_>]) -> Option<f64> {
-    let first = offers.first()?.takes;
-    offers.iter().all(|offer| offer.takes == first).then_some(first)
 }

@@ -8,7 +8,7 @@ mod nav2;
 use std::path::Path;
 use std::sync::Arc;
 
-use lamma_pddl::decode;
+use lamma_pddl::read_text;
 
 pub use delivery::{Deliveries, LEAST_TRAVEL_TIME};
 pub use graph::{Disconnected, MAX_LANES, Map, Place, largest_component, reachable};
@@ -28,7 +28,7 @@ pub fn read_map_text(path: &Path) -> Result<Arc<str>, WorldError> {
     if !metadata.is_file() || metadata.len() > MAX_FILE_MIB << 20 {
         return Err(WorldError::invalid(path, format!("a map file must not exceed {MAX_FILE_MIB} MiB")));
     }
-    Ok(decode(&std::fs::read(path).map_err(WorldError::io(path))?).into())
+    Ok(read_text(path).map_err(WorldError::io(path))?.into())
 }
 
 /// Reads a Nav2 route graph or a Moving AI grid. The content says which it is.

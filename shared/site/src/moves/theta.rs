@@ -1,69 +1,14 @@
-//! The single moves that robots can make on the ground and in the air.
+//! Connects neighbouring points, so that ways between all of them stay close to the straight line.
 
 use std::collections::BTreeSet;
 use std::f64::consts::TAU;
 
-use crate::site::Site;
-
-/// PDDL has no square root, so a world lists every distance. Above this number of places, it lists only those
-/// between neighbours, because the list would grow with the square of the site.
-pub(crate) const MOST_PLACES_WITH_ALL_PAIRS: usize = 100;
 /// The number of directions in which a place has a neighbour.
 const CONES: usize = 16;
 
-/// The moves of one way of travelling.
-pub(crate) struct Moves {
-    /// The ends of each two-way connection, the lower index first.
-    pub pairs: BTreeSet<(usize, usize)>,
-    /// Whether every place is connected to every other.
-    pub is_complete: bool,
-}
-
-/// The moves of the site's robots. A way of travelling that no robot uses is `None`.
-pub(crate) struct Network {
-    pub ground: Option<Moves>,
-    pub air: Option<Moves>,
-}
-
-impl Network {
-    pub fn of(site: &Site) -> Network {
-        let is_used = |flies: bool| site.team().any(|(_, kind)| kind.flies == flies);
-        let ground = || {
-            if site.lanes.is_empty() {
-                return straight(site);
-            }
-            Moves {
-                pairs: site.lanes.iter().map(|&(a, b)| (a.min(b), a.max(b))).collect(),
-                is_complete: false,
-            }
-        };
-        Network { ground: is_used(false).then(ground), air: is_used(true).then(|| straight(site)) }
-    }
-
-    pub(crate) fn moves(&self, flies: bool) -> Option<&Moves> {
-        if flies { self.air.as_ref() } else { self.ground.as_ref() }
-    }
-}
-
-/// In metres, to the nearest centimetre. It is never zero, since a move must take time.
-pub(crate) fn distance(site: &Site, from: usize, to: usize) -> f64 {
-    let ([x1, y1], [x2, y2]) = (site.places[from].position, site.places[to].position);
-    ((x1 - x2).hypot(y1 - y2) * 100.0).round().max(1.0) / 100.0
-}
-
-fn straight(site: &Site) -> Moves {
-    let count = site.places.len();
-    if count <= MOST_PLACES_WITH_ALL_PAIRS {
-        let pairs = (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b))).collect();
-        return Moves { pairs, is_complete: true };
-    }
-    let points = Vec::from_iter(site.places.iter().map(|place| place.position));
-    Moves { pairs: theta_graph(&points), is_complete: false }
-}
-
 /// Connects each point to its nearest neighbour in each cone around it. This is the Θ-graph (Clarkson 1987; Keil 1988),
 /// whose shortest paths stay close to the straight line. One sweep per cone takes O(n log n) time.
-fn theta_graph(points: &[[f64; 2]]) -> BTreeSet<(usize, usize)> {
+pub(super) fn theta_graph(points: &[[f64; 2]]) -> BTreeSet<(usize, usize)> {
     // The axes and diagonals lie in the middle of their cones, so that a grid gets its rows and columns.
     let side_of_ray = |ray: usize| {
         let (sin, cos) = (TAU * ((ray % CONES) as f64 - 0.5) / CONES as f64).sin_cos();
