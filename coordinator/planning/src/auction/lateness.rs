@@ -1,24 +1,19 @@
-//! Jobs that the scheduler leaves out for lack of time: why, and what becomes of their loads.
+//! Jobs that the scheduler leaves out for lack of time, and why.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_planner::GroundAct;
 use lamma_schedule::Worth;
-use lamma_structure::{JobId, Join};
+use lamma_structure::JobId;
 
 use super::bidding::market::Market;
-use crate::operations::{Catalogue, Goal, world};
-use crate::plan::draft::Draft;
-use crate::plan::job_index::only_fact;
+use crate::operations::{Catalogue, Goal};
 use crate::plan::lots::Lot;
-use crate::plan::request::LeftOut;
+use crate::plan::request::{LeftOut, Scope};
 use crate::proof::deadline::{cannot_end_in_time, is_overdue};
 
 /// How many jobs a proof is sought for. Each grounds a relaxed task.
 const MOST_PROOFS: usize = 2;
-/// The most instances of an action that are tried for setting a load down.
-const MOST_INSTANCES: usize = 1_000;
 
 /// The jobs that are known to be too late, by their goals.
 #[derive(Default)]
@@ -42,53 +37,22 @@ impl GivenUp {
         self.0.entry(lot.goal.to_string()).or_insert(reason);
     }
 
+    pub fn remove(&mut self, lot: &Lot) {
+        self.0.remove(&lot.goal.to_string());
+    }
+
     fn get(&self, lot: &Lot) -> Option<&LeftOut> {
         self.0.get(&lot.goal.to_string())
     }
 }
 
-/// Has each robot that carries the load of one of these lots set it down where it is, if it has an action for that which no
-/// window limits. Says whether one has.
-pub(super) fn set_loads_down<'l>(market: &mut Market<'_>, lots: impl Iterator<Item = &'l Lot>) -> bool {
-    let steps = market.draft.steps.len();
-    for fact in lots.filter_map(|lot| only_fact(&lot.goal)) {
-        if let Some(trial) = market.task.jobs().load(&fact).and_then(|load| setting_down(market, load)) {
-            market.scheduled_steps += trial.steps.len();
-            market.draft.append(trial);
-        }
-    }
-    market.draft.steps.len() > steps
-}
-
-fn setting_down(market: &Market<'_>, load: &Name) -> Option<Draft> {
-    let (model, state) = (market.model, &market.draft.state);
-    let held = model.roles.loads(&state.facts, &model.roles.parts(&market.request.state.facts), |it| {
-        model.member(it).is_some()
-    });
-    let hold = held.into_iter().find(|it| it.object == load)?;
-    let member = model.member(hold.carrier).filter(|member| market.request.available.contains(member))?;
-    let world = &world(model, state);
-    for action in model.skills(member).filter(|it| !market.task.jobs().has_window(&it.name)) {
-        if model.roles.handling(&action.name).is_none_or(|it| it.dropped == 0) {
-            continue;
-        }
-        let join =
-            Join { world, action, state: Some(state), positions: &BTreeMap::new(), most: MOST_INSTANCES };
-        let is_alone = |act: &GroundAct| model.members_in(&act.args).count() == 1;
-        for act in join
-            .acts_of(hold.carrier)
-            .into_iter()
-            .flatten()
-            .filter(|it| it.args.contains(load) && is_alone(it))
-        {
-            if let Some(trial) =
-                market.draft.trial(model, [&act]).filter(|it| !it.state.facts.contains(hold.fact))
-            {
-                return Some(trial);
-            }
-        }
-    }
-    None
+/// The reason for a job that might keep its deadline if it were the only one.
+pub(super) fn crowded_out(name: &str, due: &str, has_shifts: bool) -> LeftOut {
+    let shift = if has_shifts { " within a robot's shift and" } else { "" };
+    let why = format!(
+        "no schedule was found in which {name} ends by its deadline of {due}{shift} beside the other jobs"
+    );
+    LeftOut::new(why, false)
 }
 
 /// Finds the reasons for the jobs that a schedule leaves out.
@@ -150,7 +114,18 @@ impl Reasons<'_, '_, '_> {
         let (task, goal) = (&self.market.task, &self.catalogue.goals[job]);
         let (name, jobs) = (task.job_name(&goal.lot), task.jobs());
         let has_steps = self.catalogue.has_recipe(job) || self.without_time.contains(&job);
+        // No other allocator would find a crew, and their plans for the other jobs are worse.
+        if !has_steps && task.request.scope == Scope::BestEffort && self.catalogue.needs_crew(job) {
+            let is_tried = !is_optional && self.proofs < MOST_PROOFS;
+            self.proofs += usize::from(is_tried);
+            let proved = is_tried && self.market.prover().refute(&goal.lot).is_some();
+            return Some(LeftOut::new(format!("the available robots cannot form a crew for {name}"), proved));
+        }
         let Some(deadline) = task.deadline(&goal.lot).filter(|_| has_steps) else {
+            if has_steps && self.catalogue.analysis.has_shifts() {
+                let why = format!("no schedule was found in which {name} ends within a robot's shift");
+                return Some(LeftOut::new(why, false));
+            }
             let why = if has_steps {
                 format!("{name} fits into no robot's route")
             } else {
@@ -162,10 +137,7 @@ impl Reasons<'_, '_, '_> {
         let nearest = self.catalogue.durations(job).into_iter().min_by(|a, b| a.1.total_cmp(&b.1));
         let why = match nearest {
             Some((_, time)) if now + time < deadline.time => {
-                let why = format!(
-                    "no schedule was found in which {name} ends by its deadline of {due} beside the other jobs"
-                );
-                return Some(LeftOut::new(why, false));
+                return Some(crowded_out(&name, &due, self.catalogue.analysis.has_shifts()));
             }
             Some((robot, time)) => {
                 let object =
@@ -177,6 +149,7 @@ impl Reasons<'_, '_, '_> {
                 let until = if now > 0.0 { "until " } else { "" };
                 format!("the nearest {kind} needs {until}{}", jobs.time_text(now + time))
             }
+            None if self.catalogue.analysis.has_shifts() => "it fits into no robot's shift".to_owned(),
             None => "no robot is quick enough".to_owned(),
         };
         let is_tried = !is_optional && self.proofs < MOST_PROOFS;

@@ -17,6 +17,7 @@ mod pipeline;
 mod project;
 pub mod reach;
 mod sequential;
+mod setting_down;
 mod stages;
 mod tender;
 

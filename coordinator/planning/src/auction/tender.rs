@@ -20,8 +20,9 @@ use lamma_structure::{Finding, JobId, RobotId};
 
 use super::bidding::exchange::Stage;
 use super::bidding::market::{BidRecord, Market};
-use super::lateness::{GivenUp, Reasons, set_loads_down};
+use super::lateness::{GivenUp, Reasons};
 use super::project::{Project, is_unrouted, project};
+use super::setting_down::set_loads_down;
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Tooling,
     Unfit, Whereabouts, crew_actions, crews, solve, tolerated_states, unplanned_setup,
@@ -99,7 +100,7 @@ pub(super) async fn hold(
         let (lots, mut goals) = jobs(market, &analysis, lots);
         given_up.mark(market, &mut goals);
         let late = goals.iter().filter(|goal| goal.is_given_up).map(|goal| &goal.lot);
-        if market.request.scope == Scope::BestEffort && set_loads_down(market, late) {
+        if market.request.scope == Scope::BestEffort && set_loads_down(market, late, &mut given_up) {
             continue;
         }
         let (mut failure, mut awarded) = (None, None);
@@ -226,7 +227,8 @@ async fn award(
         // An implied job that has no lot of its own is missed only through the jobs after it.
         if !goals[job].lot.is_implied || market.task.lots[lots[job]].is_implied {
             market.task.left_out.entry(lots[job]).or_insert(reason);
-            market.passed_over.insert(lots[job]);
+            // Another allocator may fit the job in by letting steps overlap.
+            market.passed_over.extend((!model.timing.overlapping_steps).then_some(lots[job]));
         }
     }
     if request.scope == Scope::BestEffort && !model.timing.literals.is_empty() {
@@ -240,6 +242,7 @@ async fn award(
     }
     market.unscheduled = market.unscheduled.take().or(unscheduled);
     market.has_only_plain_jobs = has_only_plain_jobs && market.unscheduled.is_none();
+    market.has_chosen = true;
     market.is_project = analysis.is_project && market.unscheduled.is_none();
     market.has_traffic = analysis.map.has_traffic();
     market.joint |= !is_confirmed;
@@ -636,7 +639,8 @@ impl<'a, 'm> Tender<'a, 'm> {
         match self.catalogue.add(job, chain) {
             Ok(()) => drop(self.unfit.remove(&job)),
             Err(Unfit::NoMode { .. })
-                if self.market.task.deadline(&self.catalogue.goals[job].lot).is_some() =>
+                if self.market.task.deadline(&self.catalogue.goals[job].lot).is_some()
+                    || self.catalogue.analysis.has_shifts() =>
             {
                 self.without_time.insert(job);
             }
@@ -706,11 +710,16 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn frame(&mut self, lots: &[usize], ending: &[usize]) -> Result<Frame, Unfit> {
         let market = self.market;
         let analysis = self.catalogue.analysis;
+        let ready = |member: &usize| {
+            let running = market.request.busy_for.get(member).copied().unwrap_or(0.0);
+            analysis.map.clock.ticks(market.draft.free(*member).max(running))
+        };
+        let ready = Vec::from_iter(analysis.members.iter().map(ready));
         let mut ends = vec![None; analysis.members.len()];
         for (robot, place) in ending.iter().flat_map(|&lot| analysis.ends(&market.task.lots[lot])) {
             // A final place that is out of reach, or taken, is left to the sequential auction, which reports why.
             let is_taken = analysis.map.room.contains_key(&place) && ends.contains(&Some(place));
-            if !is_taken && self.catalogue.can_go(robot, place) {
+            if !is_taken && self.catalogue.can_end_at(robot, place, ready[robot]) {
                 ends[robot].get_or_insert(place);
             }
         }
@@ -722,10 +731,6 @@ impl<'a, 'm> Tender<'a, 'm> {
             own.map(|(time, _)| analysis.map.clock.ticks(time - request.now)).min()
         };
         let ending = Vec::from_iter(ending.iter().map(|&lot| &market.task.lots[lot]));
-        let ready = |member: &usize| {
-            let running = market.request.busy_for.get(member).copied().unwrap_or(0.0);
-            analysis.map.clock.ticks(market.draft.free(*member).max(running))
-        };
         Ok(Frame {
             is_final: is_unrouted(request, analysis) && !request.is_provisional(),
             order: self.catalogue.order(),
@@ -733,7 +738,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             follows: Vec::new(),
             changeovers: self.catalogue.changeovers()?,
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request),
-            ready: analysis.members.iter().map(ready).collect(),
+            ready,
             ends,
             deadlines: lots.iter().map(deadline).collect(),
             kept_first: market.request.scope == Scope::Everything,

@@ -16,6 +16,8 @@ use lamma_planner::{
 
 use super::constrained_task::{ConstrainedTask, Occupancy, SearchTask};
 
+/// The largest team whose preferences about the last state are chosen before it plans.
+pub const MOST_ROBOTS: usize = 3;
 /// Up to so many preferences every set is tried; each further preference would double their number. Beyond it, one
 /// preference at a time is added or dropped while that improves the metric.
 const EXHAUSTIVE: usize = 5;

@@ -58,6 +58,12 @@ impl Ban {
         if let MissionConstraint::Always { condition } = self.constraint()? { Some(condition) } else { None }
     }
 
+    /// An earliest time, and the goal whose work waits for it.
+    pub fn earliest(&self) -> Option<(f64, &Condition)> {
+        let MissionConstraint::NotBefore { time, goal } = self.constraint()? else { return None };
+        Some((*time, goal))
+    }
+
     pub fn is_deadline(&self) -> bool {
         matches!(self.constraint(), Some(MissionConstraint::Within { .. }))
     }

@@ -1,9 +1,9 @@
-//! The deadlines, invariants and preferences of a mission.
+//! The deadlines, earliest times, invariants and preferences of a mission.
 
 use std::fmt;
 
 use lamma_pddl::ast::Condition;
-use lamma_pddl::{Constraint, Formula};
+use lamma_pddl::{Constraint, Formula, not};
 use serde::{Deserialize, Serialize};
 
 /// What a mission asks for beside its goals and prohibitions.
@@ -12,6 +12,8 @@ use serde::{Deserialize, Serialize};
 pub enum MissionConstraint {
     /// A goal is reached by this logical time.
     Within { time: f64, goal: Condition },
+    /// The work on a goal, with the picking up of its load, begins at this logical time or later.
+    NotBefore { time: f64, goal: Condition },
     /// No step makes this false.
     Always { condition: Condition },
     /// A preference of the problem that is planned for, and may be given up.
@@ -22,6 +24,7 @@ impl MissionConstraint {
     pub fn formula(&self) -> Formula {
         match self.clone() {
             Self::Within { time, goal } => Formula::Is(Constraint::Within(time, goal)),
+            Self::NotBefore { time, goal } => Formula::Is(Constraint::HoldDuring(0.0, time, not(goal))),
             Self::Always { condition } => Formula::Is(Constraint::Always(condition)),
             Self::Preference { name, constraint } => {
                 Formula::Preference(name.as_str().into(), Box::new(constraint))
@@ -32,7 +35,12 @@ impl MissionConstraint {
 
 impl fmt::Display for MissionConstraint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.formula().in_words())
+        match self {
+            Self::NotBefore { time, goal } => {
+                write!(f, "the work on {goal} does not begin before time {time}")
+            }
+            _ => f.write_str(&self.formula().in_words()),
+        }
     }
 }
 

@@ -65,16 +65,7 @@ impl MissionSpec {
         }
         let subgoals = parts.into_iter().zip(1..).map(|(part, number)| {
             let goal = <[_; 1]>::try_from(part).map_or_else(Condition::And, |[only]| only);
-            Subgoal {
-                id: format!("s{number}"),
-                text: goal.to_string(),
-                goal,
-                after: Vec::new(),
-                lasting: true,
-                advice: Vec::new(),
-                meant_for: Vec::new(),
-                words: Vec::new(),
-            }
+            Subgoal::new(format!("s{number}"), goal.to_string(), goal)
         });
         MissionSpec { subgoals: subgoals.collect(), ..whole }
     }
@@ -93,16 +84,7 @@ impl MissionSpec {
             items: vec![GoalItem { text: condition.to_string(), condition: condition.clone() }],
             joint: condition,
         };
-        let subgoal = Subgoal {
-            id: "s1".into(),
-            text: "the goal of the task".into(),
-            goal: goal.clone(),
-            after: Vec::new(),
-            lasting: true,
-            advice: Vec::new(),
-            meant_for: Vec::new(),
-            words: Vec::new(),
-        };
+        let subgoal = Subgoal::new("s1", "the goal of the task", goal.clone());
         MissionSpec {
             subgoals: vec![subgoal],
             goal: ScoreGoal { groups: conjuncts.into_iter().map(group).collect() },

@@ -46,6 +46,20 @@ pub struct Subgoal {
 const FINAL_PLACE: &str = "end-";
 
 impl Subgoal {
+    /// One that lasts, waits for no other, and is open to any robot.
+    pub fn new(id: impl Into<String>, text: impl Into<String>, goal: Condition) -> Self {
+        Subgoal {
+            id: id.into(),
+            text: text.into(),
+            goal,
+            after: Vec::new(),
+            lasting: true,
+            advice: Vec::new(),
+            meant_for: Vec::new(),
+            words: Vec::new(),
+        }
+    }
+
     /// The robot whose final place it is. Such a sub-goal is no job.
     pub fn final_place_of(&self) -> Option<&str> {
         self.id.strip_prefix(FINAL_PLACE)
@@ -138,16 +152,7 @@ impl MissionSpec {
             }
         }
         for (robot, goal) in places.iter().filter(|(robot, _)| !placed.contains(*robot)) {
-            self.subgoals.push(Subgoal {
-                id: format!("{FINAL_PLACE}{robot}"),
-                text: goal.to_string(),
-                goal: goal.clone(),
-                after: Vec::new(),
-                lasting: true,
-                advice: Vec::new(),
-                meant_for: Vec::new(),
-                words: Vec::new(),
-            });
+            self.subgoals.push(Subgoal::new(format!("{FINAL_PLACE}{robot}"), goal.to_string(), goal.clone()));
         }
     }
 

@@ -372,6 +372,17 @@ impl<'a> Analysis<'a> {
         self.running[robot]
     }
 
+    /// When a robot that is `ready` then has ended its running step, and its shift has begun.
+    pub(crate) fn first_start(&self, robot: RobotId, ready: Time) -> Time {
+        ready.max(self.map.shifts[robot].from).max(self.running(robot).map_or(0, |(_, left)| left))
+    }
+
+    /// Whether the working hours of some robot end.
+    pub(crate) fn has_shifts(&self) -> bool {
+        let is_of_robot = |fact: &GroundAtom| matches!(&fact.args[..], [only] if self.robot(only).is_some());
+        self.model.timing.literals.iter().any(|timed| !timed.holds && is_of_robot(&timed.atom))
+    }
+
     /// Whether an object is neither a place nor a member of the team.
     pub(crate) fn is_thing(&self, object: &Name) -> bool {
         !self.places.contains(object) && self.model.member(object).is_none()
@@ -530,8 +541,15 @@ impl<'a> Analysis<'a> {
                 traits[robot].push((anonymous(atom, self.name(robot)), value));
             }
         }
-        let mut unique = objects_in(self.world.domain);
-        unique.extend(self.windows.facts().flat_map(|fact| &fact.args).cloned());
+        for fact in self.windows.facts() {
+            for robot in fact.args.iter().filter_map(|arg| self.robot(arg)) {
+                let own = anonymous(fact, self.name(robot));
+                for hours in self.windows.holding(&Literal { atom: fact.clone(), holds: true }) {
+                    traits[robot].extend([hours.from, hours.until].map(|time| (own.clone(), time as u64)));
+                }
+            }
+        }
+        let unique = objects_in(self.world.domain);
         let mut numbers = BTreeMap::new();
         let groups = RobotId::each(traits).map(|(robot, mut traits)| {
             traits.sort();

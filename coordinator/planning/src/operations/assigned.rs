@@ -65,6 +65,7 @@ impl Catalogue<'_> {
             &analysis.world,
             &bid.steps[first].action,
             map.clock.ticks(bid.durations[first]),
+            |_| true,
         );
         let itinerary = Itinerary {
             from: place_after(&bid.steps[..first]),

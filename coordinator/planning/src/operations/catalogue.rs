@@ -10,16 +10,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, GroundCondition, Literal};
 use lamma_schedule::Worth;
-use lamma_structure::{JobId, Paths, Place, RobotId, fillers, requirements};
+use lamma_structure::{JobId, Paths, Place, RobotId, Time, fillers, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::chain::{Chain, Work};
 use super::changeovers::Changeovers;
+use super::crew_actions::{CrewAction, crew_actions, needs_crew};
 use super::demands::Capacities;
 use super::modes::{Builder, MOST_TRIALS, Partition, Recipe};
 use super::outline::{Excerpt, Index};
 use super::sandbox::Sandbox;
-use super::seats::{CrewAction, crew_actions, needs_crew};
 use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::request::KeptStep;
@@ -149,9 +149,19 @@ impl<'a> Catalogue<'a> {
     }
 
     /// Whether the map has a way from a robot's start to a place.
-    pub(crate) fn can_go(&mut self, robot: RobotId, place: Place) -> bool {
+    fn can_go(&mut self, robot: RobotId, place: Place) -> bool {
         let map = &self.analysis.map;
         map.starts[robot].and_then(self.paths.to(map.graph_of[robot], place)).is_some()
+    }
+
+    /// Whether a robot that is `ready` then can be at a place before its shift ends.
+    pub(crate) fn can_end_at(&mut self, robot: RobotId, place: Place, ready: Time) -> bool {
+        let (analysis, map) = (self.analysis, &self.analysis.map);
+        let Some(way) = map.starts[robot].and_then(self.paths.to(map.graph_of[robot], place)) else {
+            return false;
+        };
+        let arrival = analysis.first_start(robot, ready) + Time::from(way.time);
+        way.time == 0 || arrival <= map.shifts[robot].until
     }
 
     /// Adds the recipe of a chain, unless one with the same actions covers its robot.

@@ -92,6 +92,16 @@ pub(super) type Capacities = BTreeMap<(usize, Name, Name), usize>;
 impl Meter<'_> {
     /// The demands that can be read before the step is done in this state.
     pub fn before(&self, action: &GroundAction, state: &WorldState) -> Option<Demands> {
+        self.before_with_windows(action, state, |_| true)
+    }
+
+    /// The same, where only some timed facts count.
+    pub fn before_with_windows(
+        &self,
+        action: &GroundAction,
+        state: &WorldState,
+        counts: impl Fn(&GroundAtom) -> bool,
+    ) -> Option<Demands> {
         let analysis = self.analysis;
         let robot = self.robot;
         let name = self.analysis.name(self.robot);
@@ -115,7 +125,7 @@ impl Meter<'_> {
                 });
             }
         }
-        let windows = analysis.windows.starts(&analysis.world, action, duration);
+        let windows = analysis.windows.starts(&analysis.world, action, duration, counts);
         let cost = analysis.model.objective.cost(action);
         let pool = |counter: GroundAtom| Some((units(action, &counter, &state.values)?, counter));
         let pools =

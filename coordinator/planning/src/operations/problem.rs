@@ -442,7 +442,6 @@ impl<'a> Translator<'a> {
         let map = &self.analysis.map;
         let name = self.analysis.name(robot);
         let state = analysis.world.state;
-        let shift = map.shifts[robot];
         let charge = map
             .graph(robot)
             .battery
@@ -454,10 +453,8 @@ impl<'a> Translator<'a> {
             network: map.graph_of[robot],
             start: self.site(map.starts[robot].filter(|_| map.is_mobile(robot))),
             end: self.site(frame.ends[robot]),
-            ready: frame.ready[robot]
-                .max(shift.from)
-                .max(analysis.running(robot).map_or(0, |(_, left)| left)),
-            horizon: shift.until.min(NEVER),
+            ready: analysis.first_start(robot, frame.ready[robot]),
+            horizon: map.shifts[robot].until.min(NEVER),
             load: self.load(|counter| match counter {
                 Counter::Number(function) => {
                     state.values.get(&personal(function, name)).copied().unwrap_or(0.0)

@@ -1,113 +1,28 @@
 //! Recipes for jobs that a crew does in one step. No single robot can bid for such a job, so the step is read from its
-//! action: each robot parameter is a *seat*, which the robots can fill that meet the conditions on that parameter.
+//! action: a *seat* can be filled by the robots that meet the conditions on its parameters.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_pddl::ast::{Action, Condition, Effect, Term};
-use lamma_pddl::{Name, substitute};
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::{GroundAct, GroundCondition};
 use lamma_schedule::Matching;
-use lamma_structure::actions::needs_no_robot;
-use lamma_structure::{Binding, Interval, Join, RobotId, fillers, requirements};
+use lamma_structure::{Binding, Join, RobotId, Time, requirements};
 
-use super::analysis::{Analysis, Goal, conjuncts};
+use super::analysis::{Analysis, conjuncts};
 use super::chain::{Chain, Work, holds, parts, replay};
+use super::crew_actions::{CrewAction, Seat, bindings_for};
 use super::demands::Meter;
 use super::modes::{Builder, Mode, Operation, Recipe, Subjob};
 use super::unfit::Unfit;
-use crate::plan::model::Model;
 use crate::plan::prerequisites::is_possible;
 
 /// The most instances of a crew's step that are offered for one job, such as at different stations.
 const MOST_INSTANCES: usize = 12;
 /// The most instances that are looked at.
 const MOST_BINDINGS: usize = 5_000;
-
-/// An action for several robots.
-pub(crate) struct CrewAction<'a> {
-    action: &'a Action,
-    seats: Vec<Seat<'a>>,
-    /// The action with only the atoms about no robot as its precondition.
-    shared: Action,
-}
-
-struct Seat<'a> {
-    /// Its position among the parameters.
-    position: usize,
-    /// The objects of its type.
-    fillers: BTreeSet<Name>,
-    /// The conditions on it and no other seat.
-    conditions: Vec<&'a Condition>,
-}
-
-/// The actions of a world that take several robots.
-pub(crate) fn crew_actions(model: &Model) -> Vec<CrewAction<'_>> {
-    let mut all = Vec::new();
-    for action in model.team.domain.actions.iter().filter(|it| model.partners_are_busy && !needs_no_robot(it))
-    {
-        let positions = model.seats(action);
-        if positions.len() < 2 {
-            continue;
-        }
-        let seat = |&position: &usize| Seat {
-            position,
-            fillers: fillers(&model.interpreter, &action.params[position]).into_iter().collect(),
-            conditions: Vec::new(),
-        };
-        let (mut seats, mut shared) = (Vec::from_iter(positions.iter().map(seat)), Vec::new());
-        for condition in lamma_structure::actions::conjuncts(&action.precondition) {
-            let is_about = |seat: &&mut Seat<'_>| {
-                substitute(condition, &action.params[seat.position].name, &Name::new("")) != *condition
-            };
-            let mut about = seats.iter_mut().filter(is_about);
-            match (about.next(), about.next()) {
-                (Some(only), None) => only.conditions.push(condition),
-                (None, _) if matches!(condition, Condition::Atom(_)) => shared.push(condition.clone()),
-                _ => {}
-            }
-        }
-        let (precondition, effect) = (Condition::And(shared), Effect::And(Vec::new()));
-        let (name, params) = (action.name.clone(), action.params.clone());
-        let shared = Action { name, agent: None, params, precondition, effect, duration: None };
-        all.push(CrewAction { action, seats, shared });
-    }
-    all
-}
-
-/// For each effect of an action that can be the first fact of a goal: the values that this gives the parameters.
-fn bindings_for(action: &Action, goal: &Goal) -> Vec<Binding> {
-    let Some(wanted) = requirements(&goal.lot.ground).into_iter().next() else { return Vec::new() };
-    let mut all = Vec::new();
-    for effect in action.effect.leaves() {
-        let atom = match effect {
-            Effect::Add(atom) if wanted.holds => atom,
-            Effect::Delete(atom) if !wanted.holds => atom,
-            _ => continue,
-        };
-        let mut binding = vec![None; action.params.len()];
-        let fits = |(term, object): (&Term, &Name)| match term {
-            Term::Constant(constant) => constant == object,
-            Term::Variable(variable) => {
-                let position = action.params.iter().position(|param| param.name == *variable);
-                position.is_none_or(|at| binding[at].get_or_insert_with(|| object.clone()) == object)
-            }
-        };
-        if atom.predicate == wanted.atom.predicate && atom.args.iter().zip(&wanted.atom.args).all(fits) {
-            all.push(binding);
-        }
-    }
-    all
-}
-
-/// Whether some action can reach a goal, and each that does takes several robots.
-pub(crate) fn needs_crew(model: &Model, crews: &[CrewAction<'_>], goal: &Goal) -> bool {
-    let reaches =
-        |action: &Action| bindings_for(action, goal).iter().any(|it| is_possible(model, action, it));
-    let is_for_crew = |action: &Action| crews.iter().any(|crew| crew.action.name == action.name);
-    crews.iter().any(|crew| reaches(crew.action))
-        && model.team.domain.actions.iter().all(|action| is_for_crew(action) || !reaches(action))
-}
+/// The most combinations of groups whose durations are compared.
+const MOST_CREWS: usize = 500;
 
 /// For each seat: the groups of robots that can fill it.
 type Candidates = Vec<Vec<Arc<[RobotId]>>>;
@@ -182,21 +97,24 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 let suits = |robot: &RobotId| {
                     let name = analysis.name(*robot);
                     seat.fillers.contains(name)
-                        && binding[seat.position].as_ref().is_none_or(|named| named == name)
-                        && (seat.position > 0
+                        && seat
+                            .positions
+                            .iter()
+                            .all(|&at| binding[at].as_ref().is_none_or(|named| named == name))
+                        && (!seat.positions.contains(&0)
                             || analysis.world.robots[*robot].skills.contains(&crew.action.name))
                 };
                 let robots: Arc<[RobotId]> = group.iter().copied().filter(suits).collect();
                 let Some(&robot) = robots.first() else { continue };
                 let mut binding = binding.clone();
-                binding[seat.position] = Some(analysis.name(robot).clone());
+                seat.bind(&mut binding, analysis.name(robot));
                 let ground = seat.conditions.iter().map(|condition| crew.ground(model, condition, &binding));
                 let mut condition = GroundCondition::And(ground.collect::<Option<_>>().ok_or_else(unfit)?);
                 model.statics().fold(&mut condition);
                 if self.could_hold(&condition) {
                     able.push(robots);
                 } else {
-                    needs_preparation |= !condition.is_false();
+                    needs_preparation |= !self.is_out_of_reach(&condition);
                 }
             }
             if able.is_empty() && needs_preparation {
@@ -204,7 +122,18 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             }
             all.push(able);
         }
-        Ok(all)
+        Ok(without_needless_partners(crew, &all))
+    }
+
+    /// Whether a condition asks for what no step brings about, such as a shift that is over.
+    fn is_out_of_reach(&self, condition: &GroundCondition) -> bool {
+        let (facts, roles) = (&self.sandbox.state.facts, &self.analysis.map.roles);
+        condition.is_false()
+            || requirements(condition).into_iter().any(|it| {
+                facts.contains(&it.atom) != it.holds
+                    && !roles.can_make(&it.atom.predicate, it.holds)
+                    && !self.analysis.model.derived.contains(&it.atom.predicate)
+            })
     }
 
     /// Whether a condition holds for robots that are where it wants them, and are charged and set up.
@@ -234,11 +163,15 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let changes = self.changes_since(start);
         self.sandbox.roll_back(start);
         parts(analysis, goal, &steps.ok_or_else(unfit)?, None)?;
-        let mut subjobs = Vec::new();
+        let (mut subjobs, mut quickest) = (Vec::new(), crew.quickest_crews(analysis, binding, candidates));
         for (seat, groups) in candidates.iter().enumerate() {
             let mut modes = Vec::new();
             for group in groups {
-                let Some(others) = fill(analysis, candidates, Some((seat, group[0]))) else { continue };
+                let others = quickest.remove(&(seat, group[0])).map(|(_, robots)| robots);
+                let Some(others) = others.or_else(|| fill(analysis, candidates, Some((seat, group[0]))))
+                else {
+                    continue;
+                };
                 let act = crew.act(analysis, binding, &others).ok_or_else(unfit)?;
                 let Some(mut operation) = self.seat_operation(act, &others, seat) else { continue };
                 // The stops put the chosen robots in the place of the chain's.
@@ -248,7 +181,11 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             // A crew takes as long as its slowest seat, so a seat that has no influence must not count.
             let durations = BTreeSet::from_iter(modes.iter().map(|mode| mode.operations[0].demands.duration));
             if seat > 0 && durations.len() == 1 {
-                modes.iter_mut().for_each(|mode| mode.operations[0].demands.duration = 1);
+                for demands in modes.iter_mut().map(|mode| &mut mode.operations[0].demands) {
+                    // Its latest end stays the same.
+                    let saved = std::mem::replace(&mut demands.duration, 1) - 1;
+                    demands.windows.iter_mut().for_each(|window| window.until += saved);
+                }
             }
             subjobs.push(Subjob { is_joint: true, modes, ..Subjob::of(robots[seat], vec![0]) });
         }
@@ -263,37 +200,63 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let (step, robot) = (step?, robots[seat]);
         let action = step.action.as_ref()?;
         let mut meter = Meter { analysis, goal: self.goal, robot, is_loaded: false, changed: Vec::new() };
-        let mut demands = meter.before(action, &self.sandbox.state)?;
+        let counts =
+            |fact: &GroundAtom| analysis.is_own(fact, robot) || seat == 0 && analysis.is_shared(fact);
+        let mut demands = meter.before_with_windows(action, &self.sandbox.state, counts)?;
         meter.after(&mut demands, action, &step.deltas, |_, _| 1);
         if seat == 0 {
             demands.takes = holds(analysis, &[&step]).into_iter().map(|hold| hold.resource).collect();
             demands.gives.clone_from(&demands.takes);
         } else {
-            (demands.windows, demands.cost, demands.pools) = (vec![Interval::ALWAYS], 0.0, Vec::new());
+            (demands.cost, demands.pools) = (0.0, Vec::new());
         }
         Some(Operation { work: None, demands })
     }
 }
 
 impl CrewAction<'_> {
-    /// `None` if the binding leaves a parameter of the condition open.
-    fn ground(&self, model: &Model, condition: &Condition, binding: &Binding) -> Option<GroundCondition> {
-        let mut condition = condition.clone();
-        for (param, object) in self.action.params.iter().zip(binding) {
-            if let Some(object) = object {
-                condition = substitute(&condition, &param.name, object);
-            }
-        }
-        model.interpreter.ground_condition(&condition).ok()
-    }
-
     /// `None` if the binding leaves a parameter open that is no seat.
     fn act(&self, analysis: &Analysis<'_>, binding: &Binding, robots: &[RobotId]) -> Option<GroundAct> {
         let mut args = binding.clone();
         for (seat, &robot) in self.seats.iter().zip(robots) {
-            args[seat.position] = Some(analysis.name(robot).clone());
+            seat.bind(&mut args, analysis.name(robot));
         }
         Some(GroundAct { action: self.action.name.clone(), args: args.into_iter().collect::<Option<_>>()? })
+    }
+
+    /// By seat and by its group's first robot: the crew in which that robot is quickest. A slower partner counts in its own
+    /// seat. It is empty if all crews take the same time.
+    fn quickest_crews(
+        &self,
+        analysis: &Analysis<'_>,
+        binding: &Binding,
+        candidates: &Candidates,
+    ) -> BTreeMap<(usize, RobotId), (Time, Vec<RobotId>)> {
+        let mut quickest = BTreeMap::new();
+        if !self.is_timed_by_robots && analysis.world.paces.is_empty() {
+            return quickest;
+        }
+        let count = candidates.iter().fold(1_usize, |count, groups| count.saturating_mul(groups.len()));
+        for mut number in 0..count.min(MOST_CREWS) {
+            let (mut robots, mut firsts) = (Vec::new(), Vec::new());
+            for groups in candidates {
+                let group = &groups[number % groups.len()];
+                number /= groups.len();
+                robots.extend(group.iter().copied().find(|robot| !robots.contains(robot)));
+                firsts.push(group[0]);
+            }
+            let act = self.act(analysis, binding, &robots).filter(|_| robots.len() == candidates.len());
+            let action = act.and_then(|act| analysis.world.instantiate(&act));
+            let Some(ticks) = action.and_then(|it| analysis.world.ticks(&it, analysis.world.state)) else {
+                continue;
+            };
+            for key in firsts.into_iter().enumerate() {
+                if quickest.get(&key).is_none_or(|(least, _)| ticks < *least) {
+                    quickest.insert(key, (ticks, robots.clone()));
+                }
+            }
+        }
+        quickest
     }
 
     /// The robots of a chain that is one step with this binding, if they can still fill their seats.
@@ -307,12 +270,22 @@ impl CrewAction<'_> {
         let [(_, Work::Act(act))] = &chain.steps[..] else { return None };
         let robot = |(seat, groups): (&Seat<'_>, &Vec<Arc<[RobotId]>>)| {
             analysis
-                .robot(act.args.get(seat.position)?)
+                .robot(act.args.get(seat.positions[0])?)
                 .filter(|it| groups.iter().any(|group| group.contains(it)))
         };
         let robots = self.seats.iter().zip(candidates).map(robot).collect::<Option<Vec<_>>>()?;
         (self.act(analysis, binding, &robots)? == *act).then_some(robots)
     }
+}
+
+/// Leaves out of each seat the robots that could fill another seat as well. Their partner would have nothing to do, and the
+/// same action with fewer seats is offered too.
+fn without_needless_partners(crew: &CrewAction<'_>, all: &Candidates) -> Candidates {
+    let mut needed = all.clone();
+    for &(seat, other) in &crew.mergeable {
+        needed[seat].retain(|group| !all[other].iter().flat_map(|it| it.iter()).any(|it| *it == group[0]));
+    }
+    needed
 }
 
 /// A robot of its own for each seat, with the `pinned` one in its seat.

@@ -10,6 +10,7 @@ use lamma_pddl::{
 use lamma_planner::interpreter::InterpretError;
 use lamma_planner::{GroundAct, Judgement, PROBLEM, PlanSteps, Snapshot, TimedStep, Validator};
 
+use super::guards::Guards;
 use super::request::{ActiveConstraints, Hinted, Request};
 use super::team_plan::{TeamPlan, ground_act};
 use crate::mission::bans::Ban;
@@ -74,6 +75,18 @@ impl Request {
             }
         }
         Ok(is_relaxed.then(|| self.compiled(&tracked, hints)))
+    }
+
+    /// A request with hints, with guards too.
+    pub(crate) fn guarded(mut self, guards: &Guards) -> Request {
+        if let Some(hinted) = self.hinted.clone().filter(|_| !guards.is_empty()) {
+            let domain = guards.add_to(&mut self);
+            let mut compiled = hinted.compiled.clone();
+            compiled.loses_plans = true;
+            self.hinted = Some(Arc::new(Hinted::new(&hinted.written, compiled, &domain)));
+            self.team = Arc::new(with_domain(&self.team, domain));
+        }
+        self
     }
 
     fn compiled(&self, tracked: &[Tracked], hints: Hints) -> Request {

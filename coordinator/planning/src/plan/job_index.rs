@@ -172,9 +172,18 @@ impl JobIndex {
         latest
     }
 
-    /// Whether an action needs a fact that only timed literals change, in order to add any.
-    pub fn has_window(&self, action: &Name) -> bool {
-        self.achievers.values().flatten().any(|it| it.action == *action && !it.windows.is_empty())
+    /// The facts that a step needs and that a timed literal takes away for good, each with that time.
+    pub fn closing_windows(&self, act: &GroundAct) -> Vec<(GroundAtom, f64)> {
+        let Some(achiever) = self.achievers.values().flatten().find(|it| it.action == act.action) else {
+            return Vec::new();
+        };
+        let bound = BTreeMap::from_iter(achiever.params.iter().zip(&act.args));
+        let closing = |(atom, holds, _): &(Atom, bool, bool)| {
+            let window = ground(&atom.predicate, &atom.args, &bound)?;
+            let &(time, _) = self.last_changes.get(&window).filter(|(_, last)| last != holds)?;
+            Some((window, time))
+        };
+        achiever.windows.iter().filter_map(closing).collect()
     }
 
     /// A time or a duration for a message, without the thousandths that separate dependent steps.

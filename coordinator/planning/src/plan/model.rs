@@ -145,7 +145,7 @@ impl Model {
         let has_metric = objective.as_ref().is_ok_and(|objective| !objective.is_makespan());
         Ok(Model {
             pending: OnceLock::new(),
-            rewards: request.constraints.rewards(),
+            rewards: request.constraints.rewards(&timing),
             jobs: OnceLock::new(),
             paces: slow.map(|(&member, delay)| (member, delay.pace)).collect(),
             minimises_service: request.minimises_service && !has_metric,

@@ -226,10 +226,10 @@ pub struct ActiveConstraints {
 }
 
 impl ActiveConstraints {
-    /// The optional facts with their rewards. Empty unless the task's preferences are all of that form.
-    pub(crate) fn rewards(&self) -> BTreeMap<GroundAtom, f64> {
+    /// The optional facts with their rewards. Empty unless the scheduler chooses among them.
+    pub(crate) fn rewards(&self, timing: &Timing) -> BTreeMap<GroundAtom, f64> {
         let mut rewards = BTreeMap::new();
-        if !self.optional.is_empty() && self.task.has_only_rewards() {
+        if !self.optional.is_empty() && self.task.has_scheduled_rewards(timing) {
             for (fact, price) in
                 self.optional.iter().filter_map(|(goal, price)| Some((only_fact(goal)?, price)))
             {

@@ -35,7 +35,7 @@ fn many_without_bids(missions: &Missions) -> Vec<Key> {
     if keys.len() > 1 && ONE_IN * keys.len() >= missions.active_count() { keys } else { Vec::new() }
 }
 
-/// The missions about an object whose facts a timed literal is yet to change.
+/// The missions about an object whose facts a timed literal is yet to change. A robot's shift concerns them all.
 fn with_windows(core: &ServiceView, missions: &Missions) -> Vec<Key> {
     let literals = core.semantics().into_iter().flat_map(|semantics| &semantics.timing.literals);
     let coming = literals.filter(|literal| literal.time > core.logical_time());
@@ -43,8 +43,10 @@ fn with_windows(core: &ServiceView, missions: &Missions) -> Vec<Key> {
     if timed.is_empty() {
         return Vec::new();
     }
-    let has_window =
-        |mission: &&Mission| may_join(mission) && mission.objects().any(|it| timed.contains(&it));
+    let has_shifts = timed.iter().any(|object| core.team().members.iter().any(|it| it.name == **object));
+    let has_window = |mission: &&Mission| {
+        may_join(mission) && (has_shifts || mission.objects().any(|it| timed.contains(&it)))
+    };
     missions.submitted().filter(has_window).map(|mission| mission.key).collect()
 }
 

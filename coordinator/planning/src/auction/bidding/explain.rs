@@ -90,7 +90,7 @@ impl Market<'_> {
             is_by_model,
             origin,
             left_out,
-            has_chosen: self.is_project,
+            has_chosen: self.has_chosen || self.is_project,
             unrestored: Vec::new(),
             has_traffic: self.has_traffic,
             allocator: self.allocator,

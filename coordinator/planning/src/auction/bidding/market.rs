@@ -94,6 +94,10 @@ pub(crate) struct Market<'a> {
     pub is_project: bool,
     /// The lots that the scheduler has left out for lack of time or worth. No other allocator would do better with them.
     pub passed_over: BTreeSet<usize>,
+    /// Whether the plan sets a load down that its robot cannot deliver. No goal asks for that step.
+    pub sets_loads_down: bool,
+    /// Whether the scheduler has chosen among the jobs that have recipes, so that no required one has given way to a reward.
+    pub has_chosen: bool,
     /// Whether insertion has searched from the plan at hand, so that reinsertion would repeat that.
     pub has_inserted: bool,
     /// The order among the lots of a user's allocator.
@@ -121,6 +125,8 @@ impl<'a> Market<'a> {
             has_only_plain_jobs: false,
             is_project: false,
             passed_over: BTreeSet::new(),
+            sets_loads_down: false,
+            has_chosen: false,
             has_inserted: false,
             order: Order::new(),
             kinds: kinds(model),

@@ -2,7 +2,7 @@
 //!
 //! Constraints are compiled into *hints*: further preconditions, effects and goals that guide the planners. The request
 //! without hints is called `written`. The monitors judge the resulting plan, and no proof rests on a hint that may
-//! exclude valid plans.
+//! exclude valid plans. The mission's [`Guards`] are added to the hints.
 
 use std::sync::atomic::AtomicBool;
 
@@ -16,6 +16,7 @@ use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::optimise::{BRIEF_SEARCH, plan_jointly_within};
 use crate::plan::allocation::NoAllocation;
 use crate::plan::constraints::judge;
+use crate::plan::guards::Guards;
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::ActiveConstraints;
@@ -31,21 +32,67 @@ pub fn plan<'a>(
 ) -> Course<'a, Result<Planned, NoAllocation>> {
     Box::pin(async move {
         let written = request.with_invariants_monitored().map_err(gave_up)?;
+        let (guards, countdown) = (Guards::of(&written), Countdown::from(written.time));
+        let Some(relaxed) = guards.relaxed() else {
+            return plan_under(written, &guards, exchange, cancel).await;
+        };
+        let mut strict = plan_under(written.clone(), &guards, exchange, cancel).await;
+        if let Ok(planned) = &mut strict {
+            planned.allocation.kept_to.extend(guards.crews.clone());
+        }
+        if left_out(&strict) == 0 {
+            return strict;
+        }
+        // The earlier work may need a load, and no crew may be possible with a named robot.
+        let time = countdown.left().unwrap_or(written.time);
+        match (strict, plan_under(Request { time, ..written }, &relaxed, exchange, cancel).await) {
+            (Ok(mut strict), Ok(loose)) if strict.left_out.len() <= loose.left_out.len() => {
+                for part in &mut strict.left_out {
+                    if let Some(proof) = loose.left_out.iter().find(|it| it.proved && it.facts == part.facts)
+                    {
+                        part.clone_from(proof);
+                    }
+                }
+                Ok(strict)
+            }
+            (_, Ok(mut loose)) => {
+                loose.allocation.notes.extend(guards.loads.iter().map(|load| {
+                    format!("{load} may be picked up before the earlier work is done, since no other plan was found")
+                }));
+                Ok(loose)
+            }
+            (strict, Err(why)) => strict.or(Err(why)),
+        }
+    })
+}
+
+fn left_out(planned: &Result<Planned, NoAllocation>) -> usize {
+    planned.as_ref().map_or(usize::MAX, |it| it.left_out.len())
+}
+
+fn plan_under<'a>(
+    written: Request,
+    guards: &'a Guards,
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
         let ActiveConstraints { monitors, preferred, .. } = &written.constraints;
         let is_hard = |formula: &Formula| !formula.hard().is_empty();
-        if preferred.is_empty() && !monitors.iter().any(|monitor| monitor.formulas().iter().any(is_hard)) {
+        let has_hard = monitors.iter().any(|monitor| monitor.formulas().iter().any(is_hard));
+        if preferred.is_empty() && !has_hard && guards.is_empty() {
             return delays::plan(written, exchange, cancel).await;
         }
         let countdown = Countdown::from(written.time);
         // A count of steps makes every action change a number, which slows the search greatly. Most plans keep the bound anyway.
         if let Some(mut request) = written.with_hints_but_step_counts(Hints::Reserving).map_err(gave_up)? {
             request.time = written.time / 4;
-            let planned = attempt(&written, request, exchange, cancel).await;
+            let planned = attempt(&written, request.guarded(guards), exchange, cancel).await;
             if planned.as_ref().is_ok_and(|it| it.left_out.is_empty()) {
                 return planned;
             }
         }
-        let mut request = written.with_hints(Hints::Reserving).map_err(gave_up)?;
+        let mut request = written.with_hints(Hints::Reserving).map_err(gave_up)?.guarded(guards);
         request.time = countdown.left().unwrap_or(written.time);
         if !request.hinted.as_ref().is_some_and(|hinted| hinted.compiled.reserves) {
             return attempt(&written, request, exchange, cancel).await;
@@ -53,13 +100,10 @@ pub fn plan<'a>(
         // Reserving a place before it is reached is stricter than the constraint.
         request.time = request.time / 4 * 3;
         let reserving = attempt(&written, request, exchange, cancel).await;
-        let left_out = |planned: &Result<Planned, NoAllocation>| {
-            planned.as_ref().map_or(usize::MAX, |it| it.left_out.len())
-        };
         if left_out(&reserving) == 0 || matches!(reserving, Err(NoAllocation::Infeasible(_))) {
             return reserving;
         }
-        let mut request = written.with_hints(Hints::All).map_err(gave_up)?;
+        let mut request = written.with_hints(Hints::All).map_err(gave_up)?.guarded(guards);
         request.time = countdown.left().unwrap_or(written.time);
         let exact = attempt(&written, request, exchange, cancel).await;
         if left_out(&reserving) < left_out(&exact) { reserving } else { exact }

@@ -64,7 +64,8 @@ pub(super) fn request(
     // After an arrival, the scheduler moves kept jobs itself, so it has tried all that a new plan could do with such jobs.
     let is_searched = market.has_only_plain_jobs && !asked.arrived.is_empty();
     let is_free = market.model.minimises_makespan() && plan.makespan() <= insertion::time_left(&asked.kept);
-    if new.robots.is_empty() || !is_complete || is_searched || is_free {
+    // A new plan would be shorter only because it keeps a late load on board.
+    if new.robots.is_empty() || !is_complete || is_searched || is_free || market.sets_loads_down {
         return None;
     }
     let open =

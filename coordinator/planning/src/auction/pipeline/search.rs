@@ -332,14 +332,5 @@ impl Search<'_> {
 }
 
 fn look_at(view: Condition) -> Subgoal {
-    Subgoal {
-        id: "search".into(),
-        text: "look for what is hidden".into(),
-        goal: view,
-        after: Vec::new(),
-        lasting: false,
-        advice: Vec::new(),
-        meant_for: Vec::new(),
-        words: Vec::new(),
-    }
+    Subgoal { lasting: false, ..Subgoal::new("search", "look for what is hidden", view) }
 }

@@ -13,6 +13,7 @@ use super::insertion::Insertion;
 use super::take_back::sell_around_dead_ends;
 use crate::auction::bidding::exchange::Stage;
 use crate::auction::bidding::market::Market;
+use crate::auction::lateness::crowded_out;
 use crate::auction::sequential::sale::{Method, Reached};
 use crate::auction::tender;
 use crate::operations::{Budget, Unfit, crew_actions, crews};
@@ -186,7 +187,12 @@ pub(crate) async fn give_up_late_lots(attempts: &mut Attempts<'_>) -> Result<(),
         // A late step may serve several lots, such as a goal and its `within`. It stays until all of them are given up.
         let failed = std::mem::take(&mut attempts.failed);
         let Some(late) = failed.into_iter().find(|lot| !attempts.dropped.contains_key(lot)) else { break };
-        attempts.dropped.insert(late, LeftOut::new(attempts.why.clone(), false));
+        let (task, lot) = (attempts.market().task, &attempts.lots[late]);
+        let reason = match task.deadline(lot) {
+            Some(due) => crowded_out(&task.job_name(lot), &task.jobs().time_text(due.time), false),
+            None => LeftOut::new(attempts.why.clone(), false),
+        };
+        attempts.dropped.insert(late, reason);
         if let Err(Failure::Final(end)) = SequentialAuction::once(attempts).await {
             return Err(Failure::Final(end));
         }

@@ -79,7 +79,7 @@ pub(crate) struct Attempts<'a> {
     pub no_crews: Option<Unfit>,
     /// The jobs that the scheduler could not fit in time, in words. It is the reason if no allocator finds a plan.
     pub lateness: Option<String>,
-    /// The best incomplete plan so far: it leaves out the fewest lots, of which some are not proved unreachable.
+    /// The best incomplete plan so far: it leaves out the fewest required lots, of which some are not proved unreachable.
     pub partial: Option<Sold<'a>>,
 }
 
@@ -202,8 +202,13 @@ impl<'a> Attempts<'a> {
             match plan.and_then(in_order) {
                 Ok(plan) if is_complete => return Ok(Sold { market, plan }),
                 Ok(plan) => {
-                    let reached = |market: &Market<'_>| market.task.wanted().count();
+                    let reached = |Market { task, has_chosen, .. }: &Market<'_>| {
+                        let required = task.wanted().filter(|&lot| !task.worth(&task.lots[lot]).is_optional);
+                        (required.count(), *has_chosen, task.wanted().count())
+                    };
                     if self.partial.as_ref().is_none_or(|best| reached(&best.market) < reached(&market)) {
+                        // It has more required jobs than the scheduler's choice, so none has given way to a reward.
+                        market.has_chosen |= self.partial.as_ref().is_some_and(|best| best.market.has_chosen);
                         self.partial = Some(Sold { market, plan });
                     }
                 }

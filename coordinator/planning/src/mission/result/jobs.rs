@@ -28,4 +28,6 @@ pub enum JobState {
     Missed,
     /// It is optional, and was not done.
     Skipped,
+    /// The job that would have found it was not done.
+    Undiscovered,
 }
