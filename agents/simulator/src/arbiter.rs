@@ -26,6 +26,7 @@ mod outside;
 mod paces;
 mod publishing;
 mod requests;
+mod returning;
 mod schedule;
 mod snapshot;
 mod steps;
@@ -142,7 +143,10 @@ struct StepState {
     /// When a rate last made a step of each robot fail.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     failed_at: BTreeMap<AgentId, f64>,
-    /// Present in a run with outages.
+    /// For each lost robot: the facts that its return restores, each with its truth before the loss.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    before_loss: BTreeMap<AgentId, BTreeMap<String, bool>>,
+    /// Present in a run with outages or noise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     outages: Option<OutageState>,
 }
@@ -174,6 +178,8 @@ pub struct Arbiter {
     completes_observations: bool,
     /// False only while the journal of a release is replayed that completed them without the table of roles.
     follows_loads: bool,
+    /// False only while the journal of a release is replayed that left a returning robot off the map.
+    undoes_losses: bool,
     /// The true world state, hidden facts included.
     state: WorldState,
     belief: Belief,
@@ -206,6 +212,8 @@ pub struct Arbiter {
     applied: u64,
     clock: LogicalClock,
     paces: Paces,
+    /// The actions at whose ends the clock stops for the coordinator.
+    reviewed: BTreeSet<Name>,
     /// Flexible plans keep to the clock although there are executors.
     keeps_clock: bool,
     /// The actions and failures that an experiment has injected.
@@ -277,6 +285,7 @@ impl Arbiter {
             variables: variables.map(OnceLock::from).unwrap_or_default(),
             completes_observations: true,
             follows_loads: true,
+            undoes_losses: true,
             numbers: Numbers::of(&state),
             open: OpenSteps::default(),
             steps: StepState::default(),
@@ -301,6 +310,7 @@ impl Arbiter {
             applied: 0,
             clock: LogicalClock::new(agents),
             paces: Paces::default(),
+            reviewed: options.reviewed,
             keeps_clock: false,
             injected: Vec::new(),
             step_ms: config.step_ms,
@@ -363,7 +373,7 @@ impl Arbiter {
         for happening in self.events.take(agent) {
             match happening {
                 Happening::Fail => failures += 1,
-                Happening::Act(act) => self.befall(recording, &act, Some(agent)),
+                Happening::Act(act) => drop(self.befall(recording, &act, Some(agent))),
             }
         }
         failures
@@ -376,7 +386,7 @@ impl Arbiter {
 
     /// Applies an action that no robot has requested, if it is applicable. `before` is the robot whose step
     /// it precedes, for the event log.
-    fn befall(&mut self, recording: &Recording, act: &GroundAct, before: Option<AgentId>) {
+    fn befall(&mut self, recording: &Recording, act: &GroundAct, before: Option<AgentId>) -> Option<Change> {
         let action = self.interpreter.instantiate_in(&self.state, act);
         if let Err(limit @ ActError::TooLarge { .. }) = &action {
             self.write(Entry::Fault { text: format!("the simulator cannot apply {act}: {limit}") });
@@ -395,8 +405,12 @@ impl Arbiter {
                 }
                 self.follow_as(self.time(), self.time(), &change, is_loss);
                 self.changed(recording);
+                Some(change)
             }
-            Err(why) => self.outputs.push_back(Output::Log(format!("{act} did not happen: {why}"))),
+            Err(why) => {
+                self.outputs.push_back(Output::Log(format!("{act} did not happen: {why}")));
+                None
+            }
         }
     }
 

@@ -52,6 +52,7 @@ pub struct WorldOptions {
     pub(crate) time_unit_us: Option<u64>,
     pub(crate) constraints: Vec<Formula>,
     pub(crate) hidden: Hidden,
+    pub(crate) reviewed: BTreeSet<Name>,
 }
 
 /// What the arbiter needs to add and remove objects.
@@ -80,6 +81,11 @@ impl WorldOptions {
     /// Keeps the truth about hidden predicates from the team.
     pub fn with_hidden(self, hidden: Hidden) -> Self {
         WorldOptions { hidden, ..self }
+    }
+
+    /// Where steps continue, stops the clock at the end of each step of these actions until the coordinator has decided.
+    pub fn with_reviewed_actions(self, reviewed: BTreeSet<Name>) -> Self {
+        WorldOptions { reviewed, ..self }
     }
 
     /// Lets timed literals follow the wall clock, if there are executors.

@@ -61,5 +61,6 @@ pub use config::{AgentSpec, WorldConfig, WorldOptions};
 pub use descriptions::fits_description;
 pub use events::{Event, Happening};
 pub use sequencer::{
-    FaultTimes, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger, TimedFaults,
+    FaultTimes, Noise, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger,
+    TimedFaults,
 };

@@ -88,6 +88,18 @@ impl Variables {
         values.filter(|other| other != value).collect()
     }
 
+    /// Whether a robot can be put at this position. A place that another robot is entering or leaving has no value at all.
+    pub(crate) fn has_room(&self, robot: &Name, position: &GroundAtom, facts: &Facts) -> bool {
+        self.variables_of(position).all(|variable| {
+            let values = match variable {
+                Variable::Keyed(_, key) if key.is_empty() || key.contains(robot) => return true,
+                Variable::Keyed(group, key) => self.groups[group].values(&key, facts),
+                Variable::Zone(zone) => self.zones.values(zone, facts),
+            };
+            !values.is_empty() && !values.iter().any(|value| self.roles.is_position(&value.predicate))
+        })
+    }
+
     /// Refuses an observation that itself states two values of a variable.
     pub fn check(&self, observation: &Observation) -> Result<(), ObservationError> {
         let mut stated = BTreeMap::new();

@@ -115,7 +115,7 @@ impl Arbiter {
         earlier.chain(now).fold(self.clock.start(agent, gates), f64::max)
     }
 
-    /// Runs the clock on to `time`, but not past a setback or a discovery.
+    /// Runs the clock on to `time`, but not past a setback, a discovery or a review.
     pub(super) fn run_to(&mut self, time: Time) {
         if self.steps.halted {
             self.note_holdup(Holdup::Coordinator);
@@ -123,7 +123,8 @@ impl Arbiter {
         loop {
             let next = self.next_end().map_or(time, |(end, _)| end.min(time));
             self.run_until(Some(next));
-            if next == time || self.steps.halted || self.paces.has_discovery {
+            let has_review = self.paces.reviews.first().is_some_and(|review| *review <= next);
+            if next == time || self.steps.halted || self.paces.has_discovery || has_review {
                 break;
             }
         }
@@ -137,8 +138,8 @@ impl Arbiter {
 
     fn running_step(&self, agent: AgentId, request: &Request, (start, end): (Time, Time)) -> RunningStep {
         let Request { epoch, step, .. } = *request;
-        let unslowed =
-            || Time::from_units((end - start).units() / Pace::of(&self.paces.changes, agent, (epoch, step)));
+        let factor = || Pace::of(&self.paces.changes, agent, (epoch, step)) * self.paces.draw(agent);
+        let unslowed = || Time::from_units((end - start).units() / factor());
         let duration = request.slot.map_or_else(unslowed, |slot| slot.duration);
         RunningStep { agent, epoch, step, act: request.act.clone(), start, duration, end, is_open: false }
     }

@@ -4,19 +4,14 @@
 //! *drains*: its running steps end before the new one opens, unless they are in doubt or are *carried over*
 //! into it. Where steps [continue](super::continuity), all are carried over and no time passes.
 
-use lamma_pddl::ast::GroundAtom;
-use lamma_planner::GroundAct;
-use lamma_planner::interpreter::Change;
 use lamma_planner::timed::SEPARATION;
 use lamma_protocol::message::{Cause, Grant, OperatorInput};
-use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Revision, StepIndex};
+use lamma_protocol::{Revision, StepIndex};
 
 use super::Arbiter;
 use super::journal::Recording;
 use super::outages::OutageState;
-use crate::observation::Observation;
 use crate::record;
 
 impl Arbiter {
@@ -124,36 +119,11 @@ impl Arbiter {
         (self.steps.next_rank, self.steps.horizon, self.steps.halted) = (0, None, false);
         if self.steps_continue() {
             self.clock.new_epoch_at(self.steps.time.units());
-            self.paces.considered = self.steps.time;
+            self.paces.consider(self.steps.time);
         } else {
             self.clock.new_epoch();
         }
         let lost = self.lost.iter().filter_map(|a| self.agents.get(a.index()));
         self.write(record::epoch(self.epoch, lost.map(|spec| spec.name.to_string()).collect()));
-    }
-
-    /// See [`WorldOptions::with_reset_on_return`](crate::WorldOptions::with_reset_on_return).
-    fn reset(&mut self, agent: AgentId) {
-        let Some(spec) = self.agents.get(agent.index()).filter(|_| !self.executors.contains(&agent)) else {
-            return;
-        };
-        let is_own = |fact: &&GroundAtom| {
-            self.reset_on_return.contains(&fact.predicate) && fact.args.first() == Some(&spec.name)
-        };
-        let own = self.state.facts.iter().chain(&self.start.facts).filter(is_own);
-        let facts = own.map(|fact| (fact.clone(), self.start.facts.contains(fact))).collect();
-        let source = spec.name.to_string();
-        let change = self.impose(&Observation { facts, ..Observation::default() });
-        if change != Change::default() {
-            self.write(Entry::Observed { source, change: record::change(&change) });
-        }
-    }
-
-    /// What a lost simulated robot held is put down, if the domain says how. A dead process opens no real gripper.
-    fn let_go(&mut self, recording: &Recording, agent: AgentId) {
-        let (Some(action), Some(spec)) = (&self.on_lost, self.agents.get(agent.index())) else { return };
-        if !self.executors.contains(&agent) && !self.is_channel(agent) {
-            self.befall(recording, &GroundAct::new(action.clone(), [spec.name.clone()]), None);
-        }
     }
 }

@@ -298,7 +298,12 @@ impl Arbiter {
         if news.believed != Change::default() || resolved.any(|fact| self.belief.hidden.group(fact).is_some())
         {
             self.disturbed(None);
-            self.paces.has_discovery = true;
+            if self.steps_continue() && !self.temporal {
+                // Such a step takes effect when it begins, but the team learns from it at its end.
+                self.paces.reviews.insert(self.changed_at.max(self.steps.time));
+            } else {
+                self.paces.has_discovery = true;
+            }
         }
     }
 

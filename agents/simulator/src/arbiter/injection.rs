@@ -122,6 +122,10 @@ impl Arbiter {
         self.steps_of(agent).any(|open| open.begun.awaited)
     }
 
+    pub(crate) fn literal_time(&self, index: usize) -> Option<Time> {
+        Some(Time::from_units(self.timed.literals().get(index)?.time))
+    }
+
     pub(crate) fn next_rank(&self) -> usize {
         self.steps.next_rank as usize
     }
@@ -143,6 +147,10 @@ impl Arbiter {
             }
             Injection::Slowdown(agent, factor) => {
                 self.paces.injected.insert(*agent, *factor);
+            }
+            Injection::Draw(agent, task, factor) => {
+                self.paces.draws.insert(*agent, *factor);
+                self.paces.next_task = Some(task.clone());
             }
             Injection::Pause(time) => {
                 self.paces.paused_at = Some(*time);

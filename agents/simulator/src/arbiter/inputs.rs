@@ -47,6 +47,8 @@ pub(crate) enum Injection {
     Failure(AgentId),
     /// The robot's steps take so many times as long from now on.
     Slowdown(AgentId, f64),
+    /// The robot's next step does this task, and takes so many times as long.
+    Draw(AgentId, String, f64),
     /// No step begins from this logical time on, until the coordinator has decided.
     Pause(Time),
     /// The clock runs on to this time, at which a goal arrives, and pauses there.
@@ -62,7 +64,7 @@ pub(crate) enum Injection {
     FailureAtRate(AgentId, f64),
     /// These robots die now.
     Kill(Vec<AgentId>),
-    /// The run has outages.
+    /// The run has outages or noise, so the start of each step follows from the real times before it.
     ExpectOutages,
     /// An outage begins now.
     Outage(Onset),

@@ -75,6 +75,9 @@ pub(super) enum Entry {
         /// The epoch opened without waiting for running steps.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         at_once: bool,
+        /// A robot that returned was put back on the map.
+        #[serde(default)]
+        undoes_losses: bool,
     },
     /// Input came from an executor or the operator.
     Outside {
@@ -131,7 +134,14 @@ impl Arbiter {
     }
 
     pub(super) fn grant_epoch(&mut self, grant: Grant, at_once: bool) {
-        self.transact(Entry::Granted { at: self.now, grant, version: 0, carry_over: false, at_once });
+        self.transact(Entry::Granted {
+            at: self.now,
+            grant,
+            version: 0,
+            carry_over: false,
+            at_once,
+            undoes_losses: true,
+        });
     }
 
     pub(super) fn accept(&mut self, input: Outside) {
@@ -180,8 +190,9 @@ impl Arbiter {
                 self.now = *at;
                 self.queue(recording, *agent, request, *session);
             }
-            Entry::Granted { at, grant, carry_over, at_once, .. } => {
+            Entry::Granted { at, grant, carry_over, at_once, undoes_losses, .. } => {
                 self.now = *at;
+                self.undoes_losses = *undoes_losses;
                 self.close_epoch(recording, grant.clone(), *at_once || *carry_over && !self.temporal);
             }
             Entry::Outside { at, input, completes, follows_loads, .. } => {
@@ -253,6 +264,7 @@ impl Arbiter {
         let log = self.replay_records(records.iter().copied().enumerate().skip(first))?;
         self.completes_observations = true;
         self.follows_loads = true;
+        self.undoes_losses = true;
         if !records.is_empty() {
             self.say_vocabulary();
             self.say_frame();

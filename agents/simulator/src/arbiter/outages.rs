@@ -141,7 +141,7 @@ impl Arbiter {
 
     pub(super) fn postpone_news(&mut self) {
         self.steps.outages.get_or_insert_default().has_postponed_news = true;
-        (self.paces.considered, self.paces.has_discovery) = (self.steps.time, false);
+        self.paces.consider(self.steps.time);
     }
 
     pub(super) fn note_holdup(&mut self, holdup: Holdup) {

@@ -1,12 +1,13 @@
 //! Simulated robots that are slow: how long their steps take, and the pause in which the coordinator hears of it.
 //!
 //! A fault experiment injects a slowdown; a *pace* is the factor on a robot's durations from one of its steps
-//! on, and a crew has the pace of its slowest member.
+//! on, and a crew has the pace of its slowest member. A *draw* is a further factor on a single step, and no pace.
 //! When the first step at a new, slow pace has ended, or a hidden fact was discovered, `pauses_at` has
 //! the sequencer hold back further steps until the coordinator has decided whether to replan.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::Name;
 use lamma_protocol::message::{Act, Request};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Pace};
@@ -26,6 +27,18 @@ pub(super) struct Paces {
     pub considered: Time,
     /// The team has seen something that the coordinator has not considered.
     pub has_discovery: bool,
+    /// The ends of steps at which the coordinator is to look at the state.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub reviews: BTreeSet<Time>,
+    /// The draw of each robot's latest step.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub draws: BTreeMap<AgentId, f64>,
+    /// The task of the step that was last drawn for, until it begins.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_task: Option<String>,
+    /// How many steps of each task have begun.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    repetitions: BTreeMap<String, u32>,
 }
 
 impl Paces {
@@ -36,6 +49,16 @@ impl Paces {
 
     fn factor(&self, agent: AgentId) -> f64 {
         self.injected.get(&agent).copied().unwrap_or(1.0)
+    }
+
+    pub(super) fn draw(&self, agent: AgentId) -> f64 {
+        self.draws.get(&agent).copied().unwrap_or(1.0)
+    }
+
+    /// The coordinator has considered all news up to this time.
+    pub(super) fn consider(&mut self, time: Time) {
+        (self.considered, self.has_discovery) = (time, false);
+        self.reviews.retain(|review| *review > time);
     }
 
     /// The end of an aborted step never comes. Its pace is known now if it has outlasted its planned duration, and
@@ -54,8 +77,7 @@ impl Paces {
 
     pub(crate) fn go_on(&mut self, from: Time) {
         if self.paused_at.take_if(|at| *at == from).is_some() {
-            self.considered = from;
-            self.has_discovery = false;
+            self.consider(from);
         }
     }
 }
@@ -81,9 +103,28 @@ impl Arbiter {
         slowest
     }
 
+    /// How many times as long as planned the agent's next step takes.
+    pub(super) fn factor_of(&self, agent: AgentId, act: &Act) -> f64 {
+        self.pace_in(agent, act).factor * self.paces.draw(agent)
+    }
+
+    pub(crate) fn repetitions_of(&self, task: &str) -> u32 {
+        self.paces.repetitions.get(task).copied().unwrap_or(0)
+    }
+
+    /// Has the clock stop at the end of a step, if its action is one of the reviewed ones.
+    pub(super) fn note_review(&mut self, act: &Act, end: Time) {
+        if !self.reviewed.is_empty() && self.reviewed.contains(&Name::new(&act.action)) {
+            self.paces.reviews.insert(end);
+        }
+    }
+
     /// Records a change of pace for a step that begins at `start`. The team knows of it only at the step's
     /// `end`.
     pub(super) fn note_pace(&mut self, agent: AgentId, request: &Request, start: Time, end: Time) {
+        if let Some(task) = self.paces.next_task.take() {
+            *self.paces.repetitions.entry(task).or_default() += 1;
+        }
         let Slowest { robot, factor } = self.pace_in(agent, &request.act);
         let (from, changes) = ((request.epoch, request.step), &mut self.paces.changes);
         let known = changes.iter().rfind(|pace| pace.slowest() == robot).map_or(1.0, |pace| pace.factor);
@@ -100,11 +141,12 @@ impl Arbiter {
         }
     }
 
-    /// When the coordinator next has something to consider: a discovery, or the first step of a slow robot.
+    /// When the coordinator next has something to consider: a discovery, a review, or the first step of a slow robot.
     pub(crate) fn next_news(&self) -> Option<Time> {
         let paces = &self.paces;
         let slow = paces.changes.iter().filter(|pace| pace.factor > 1.0 && pace.known_at > paces.considered);
-        slow.map(|pace| pace.known_at).chain(paces.has_discovery.then(|| self.time())).min()
+        let discovery = paces.has_discovery.then(|| self.time());
+        slow.map(|pace| pace.known_at).chain(discovery).chain(paces.reviews.first().copied()).min()
     }
 
     /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by

@@ -74,12 +74,12 @@ impl Arbiter {
             // Given by the world's files, or derived from what is stored.
             interpreter: _, timed: _, temporal: _, time_unit_us: _, declared: _, observable: _, domain: _, moves: _,
             variables: _, sight: _, numbers: _, start: _, ids: _, executors: _, on_lost: _, reset_on_return: _,
-            step_ms: _,
+            step_ms: _, reviewed: _,
             // Rebuilt from the messages that the other processes repeat.
             reported_at: _, heard: _, granted: _, held: _,
             // Only for publishing, logging and journalling.
             changed_at: _, repeat_at: _, listen_at: _, release_at: _, outputs: _, since_whole: _,
-            completes_observations: _, follows_loads: _,
+            completes_observations: _, follows_loads: _, undoes_losses: _,
             // Found again when it is needed.
             predicates_of_added: _, prepared: _,
         } = self;

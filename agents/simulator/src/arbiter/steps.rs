@@ -80,7 +80,7 @@ impl Arbiter {
             return Err(BeginError::Unseen(fact));
         }
         let planned = self.duration_in(&self.state, request, &action)?;
-        let duration = planned * self.pace_in(agent, &request.act).factor;
+        let duration = planned * self.factor_of(agent, &request.act);
         let end = start + Time::from_units(duration);
         let change = self.try_start(&action, &reserved, start, (planned, duration))?;
         if session.is_some() && ends_by_itself(request) {
@@ -188,7 +188,7 @@ impl Arbiter {
 
     /// How long the agent's step would take if it began now.
     pub(crate) fn duration_of(&self, agent: AgentId, request: &Request) -> f64 {
-        self.planned_duration(&self.state, request).unwrap_or(0.0) * self.pace_in(agent, &request.act).factor
+        self.planned_duration(&self.state, request).unwrap_or(0.0) * self.factor_of(agent, &request.act)
     }
 
     pub(super) fn planned_duration(&self, state: &WorldState, request: &Request) -> Result<f64, BeginError> {
@@ -263,8 +263,7 @@ impl Arbiter {
         {
             return Err(BeginError::Unseen(fact));
         }
-        let duration =
-            self.interpreter.duration(&self.state, &action)? * self.pace_in(agent, &request.act).factor;
+        let duration = self.interpreter.duration(&self.state, &action)? * self.factor_of(agent, &request.act);
         if !self.watched.monitors.is_empty() {
             let mut after = self.state.clone();
             let change = self.interpreter.apply(&mut after, &action)?;
@@ -414,6 +413,7 @@ impl Arbiter {
         let end = Time::from_units(times.1);
         self.note_closed(agent, request, (Time::from_units(times.0), end));
         self.note_ended(agent, request, (Time::from_units(times.0), end));
+        self.note_review(&request.act, end);
         self.follow(end, end, change);
     }
 

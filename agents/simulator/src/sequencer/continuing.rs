@@ -62,7 +62,8 @@ impl Sequencer {
             arbiter.submit_injection(Injection::Continue);
         }
         faults.turn_kills_into_outages();
-        if !faults.outages.is_empty() && !arbiter.has_outages() {
+        // With noise, as with outages, no start is known in advance.
+        if (!faults.outages.is_empty() || faults.noise.is_some()) && !arbiter.has_outages() {
             arbiter.submit_injection(Injection::ExpectOutages);
         }
         faults.resume(&mut arbiter);
@@ -225,10 +226,11 @@ impl Sequencer {
     fn next_start(&self, agent: AgentId) -> Option<(Time, u32)> {
         let index = self.arbiter.next_to_begin(agent)?;
         let (start, rank) = match self.schedule.slot(agent, index) {
-            Some(slot) if self.arbiter.has_outages() => (
-                Timetable { arbiter: &self.arbiter, schedule: &self.schedule }.start(agent, index)?,
-                slot.rank,
-            ),
+            Some(slot) if self.arbiter.has_outages() => {
+                let (arbiter, schedule, starts_early) =
+                    (&self.arbiter, &self.schedule, self.faults.starts_early);
+                (Timetable { arbiter, schedule, starts_early }.start(agent, index)?, slot.rank)
+            }
             Some(slot) => (slot.start, slot.rank),
             None => {
                 let step = self.schedule.step(agent, index)?;
@@ -327,6 +329,7 @@ impl Sequencer {
         self.round.held.remove(&agent);
         let start = now.units();
         self.faults.slow_down(&mut self.arbiter, agent, &request.act, start);
+        self.faults.vary(&mut self.arbiter, agent, &request.act);
         // After a restart, the failure of this step may be in the journal already.
         if !self.arbiter.is_to_fail(agent) && !self.faults.inject_failure(&mut self.arbiter, agent, start) {
             let draw = self.faults.next_failure(agent, |time| time < start);

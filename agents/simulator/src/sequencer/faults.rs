@@ -8,6 +8,7 @@ use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Node, OutageCause};
 
+use super::noise::Noise;
 use super::outages::{FaultTimes, Outage, Outages};
 use super::triggers::{StepFault, StepTrigger};
 use crate::arbiter::{Arbiter, Injection};
@@ -57,6 +58,9 @@ pub struct TimedFaults {
     /// In the order of their times.
     pub(super) once: Vec<OneOffFault>,
     pub(super) slow_spells: Vec<SlowSpell>,
+    pub(super) noise: Option<Box<dyn Noise>>,
+    /// A step begins as soon as what it depends on has happened, even before its planned time.
+    pub(super) starts_early: bool,
     failures: BTreeMap<AgentId, Vec<Peekable<FaultTimes>>>,
     at_steps: Vec<Waiting>,
     pub(super) outages: Outages,
@@ -102,6 +106,11 @@ impl TimedFaults {
         self.slow_spells.push(spell);
     }
 
+    /// Lets the steps' durations vary. Unless a step `starts_early`, it waits for its planned time.
+    pub fn set_noise(&mut self, noise: Box<dyn Noise>, starts_early: bool) {
+        (self.noise, self.starts_early) = (Some(noise), starts_early);
+    }
+
     /// Adds the times that a rate of failures has drawn for a robot.
     pub fn add_failures(&mut self, agent: AgentId, times: FaultTimes) {
         self.failures.entry(agent).or_default().push(times.peekable());
@@ -121,6 +130,7 @@ impl TimedFaults {
     pub(crate) fn is_empty(&self) -> bool {
         self.once.is_empty()
             && self.slow_spells.is_empty()
+            && self.noise.is_none()
             && self.failures.is_empty()
             && self.at_steps.is_empty()
             && self.outages.is_empty()
@@ -256,6 +266,15 @@ impl TimedFaults {
             for robot in arbiter.members_in(agent, act) {
                 arbiter.set_slowdown(robot, self.factor(robot, start));
             }
+        }
+    }
+
+    /// Tells the arbiter the draw for a step that is about to begin.
+    pub(super) fn vary(&self, arbiter: &mut Arbiter, agent: AgentId, act: &Act) {
+        if let Some(noise) = &self.noise {
+            let task = noise.task(act);
+            let factor = noise.factor(act, &arbiter.members_in(agent, act), arbiter.repetitions_of(&task));
+            arbiter.submit_injection(Injection::Draw(agent, task, factor));
         }
     }
 

@@ -13,6 +13,7 @@
 mod continuing;
 mod faults;
 mod halting;
+mod noise;
 mod outages;
 mod schedule;
 mod timetable;
@@ -24,6 +25,7 @@ use crate::arbiter::Arbiter;
 pub use continuing::Sequencer;
 pub use faults::{OneOffFault, SlowSpell, TimedFaults};
 pub use halting::HaltingSequencer;
+pub use noise::Noise;
 pub use outages::{FaultTimes, Outage};
 pub use triggers::{StepFault, StepMoment, StepTrigger};
 
@@ -38,17 +40,17 @@ pub enum Simulator {
 }
 
 impl Simulator {
-    /// For a run without faults at logical times.
+    /// For a run in which nothing can depart from the plan, so that the order of the requests changes no logical time.
     pub fn unsequenced(arbiter: Arbiter) -> Self {
         Simulator::Unsequenced(Box::new(arbiter))
     }
 
-    /// For a simulated run with arrivals or faults.
+    /// For a simulated run with arrivals, discoveries or faults.
     pub fn continuing(arbiter: Arbiter, faults: TimedFaults) -> Self {
         Simulator::Continuing(Box::new(Sequencer::new(arbiter, faults)))
     }
 
-    /// For executors, whose steps take real time, and for runs that are sequenced only for their discoveries. A journal in
+    /// For executors, whose steps take real time, and for hidden state beside a fault on the wall clock. A journal in
     /// which steps have continued goes on in that way.
     pub fn halting(arbiter: Arbiter, faults: TimedFaults) -> Self {
         if arbiter.steps_continue() {

@@ -1,6 +1,6 @@
 //! When a step of a temporal plan can begin, given the real times of the steps before it.
 //!
-//! The rules are those of [`retime`](lamma_protocol::retime), applied to one step at a time: outages change the
+//! The rules are those of [`retime`](lamma_protocol::retime), applied to one step at a time: outages and noise change the
 //! times of running steps, and retiming the whole plan for each would take too long.
 
 use lamma_planner::timed::SEPARATION;
@@ -14,6 +14,8 @@ use crate::arbiter::Arbiter;
 pub(super) struct Timetable<'a> {
     pub arbiter: &'a Arbiter,
     pub schedule: &'a Schedule,
+    /// Whether a step of a flexible plan may begin before its planned time.
+    pub starts_early: bool,
 }
 
 /// Slack in the plan absorbs a delay.
@@ -37,7 +39,8 @@ impl Timetable<'_> {
         slot: Slot,
     ) -> Option<Time> {
         let gates = [Gate { agent, done: index }].into_iter().chain(step.gates.iter().copied());
-        let mut start = slot.start;
+        let first = self.arbiter.opened_at() + Time::from_units(SEPARATION);
+        let mut start = if self.starts_early { first.min(slot.start) } else { slot.start };
         for awaited in gates.map(Awaited::End).chain(step.waits.begin.iter().copied()) {
             let moment = self.moment(awaited, slot, false)?;
             start = start.max(release(moment, slot.start));
@@ -54,6 +57,13 @@ impl Timetable<'_> {
     fn moment(&self, awaited: Awaited, slot: Slot, ignores_suspensions: bool) -> Option<Moment> {
         let past = Some(Moment { planned: Time::default(), actual: Time::default() });
         let (id, planned) = match awaited {
+            Awaited::Literal(index) if self.starts_early => {
+                return self
+                    .arbiter
+                    .literal_time(index)
+                    .map(|time| Moment { planned: time, actual: time })
+                    .or(past);
+            }
             Awaited::Literal(_) => return past,
             Awaited::Earlier(position) => {
                 let Some(step) = self.arbiter.earlier_steps().get(position) else { return past };
