@@ -29,6 +29,7 @@ use crate::prompting::setting::Setting;
 use crate::prompting::transcript::Event;
 use crate::prompting::{examples, order, refusal};
 use crate::reading::stand_in::StandIn;
+use crate::site_draft::{SiteDraft, SiteRequest};
 use crate::world::chat::{glossary, subject};
 use crate::world::completeness::Checked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
@@ -273,6 +274,21 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         };
         self.insist(query, Deadline::within(time), cancel, &|text| glossary::read(text, vocabulary))?
             .unless_refused()
+    }
+
+    fn site(
+        &mut self,
+        request: &SiteRequest<'_>,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<SiteDraft, LmError> {
+        let query = Query {
+            messages: request.messages(),
+            schema: ("site", SiteRequest::schema()),
+            subject: Subject { instruction: request.description.to_owned(), ..Subject::default() },
+        };
+        let read = |text: &str| request.read(text).map_err(|error| vec![error]);
+        self.insist(query, Deadline::within(time), cancel, &read)?.unless_refused()
     }
 
     fn stand_in(&self) -> Option<StandIn> {

@@ -36,6 +36,7 @@ mod in_world;
 mod models;
 mod prompting;
 mod reading;
+mod site_draft;
 mod text;
 mod weights;
 pub mod world;
@@ -62,6 +63,7 @@ pub use models::fallback::Fallback;
 pub use models::overheard::{Call, Overheard};
 pub use models::probe::{Abilities, Schemas, probe};
 pub use models::spec::{Options, from_spec};
+pub use models::trial::{Trial, trials};
 pub use models::{cassette, http, stored};
 pub use prompting::checks::switch_off_checks;
 pub use prompting::profile::Profile;
@@ -74,6 +76,7 @@ pub use reading::rejection::Rejection;
 pub use reading::request::{ObjectView, Request, RobotView};
 pub use reading::restrictions::{Ban, Instrument, Prohibition, Restrictions};
 pub use reading::stand_in::StandIn;
+pub use site_draft::{INVENTED, SiteDraft, SiteRequest};
 pub use world::built_in::grammar::{Heard, Question, read, read_back, samples};
 pub use world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
 pub use world::dialogue::correction::{corrected, may_correct};
@@ -115,6 +118,17 @@ pub trait LanguageModel: Send {
             "{} cannot draft phrases: specify a model with --lm openai, record:FILE or replay:FILE",
             self.name()
         )))
+    }
+
+    /// Drafts a site file from a description. Only chat models can.
+    fn site(
+        &mut self,
+        request: &SiteRequest<'_>,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<SiteDraft, LmError> {
+        let _ = (request, time, cancel);
+        Err(LmError::Configuration(format!("the model `{}` cannot draft a site file", self.name())))
     }
 
     /// What the built-in model has done in this model's place, in the last reading.

@@ -15,7 +15,8 @@ use lamma_chat::probability::Probabilities;
 use lamma_chat::question::{Question, Subject};
 use lamma_chat::transport::{Reply, Transport, TransportError};
 use lamma_chat::usage::PromptSize;
-use lamma_domains::records::{decode, records};
+use lamma_domains::records::records;
+use lamma_pddl::decode;
 use serde_json::Value;
 
 use super::stored::{self, EarlierRequest};

@@ -10,6 +10,7 @@ use crate::Note;
 use crate::household::HouseholdRequest;
 use crate::prompting::setting::Setting;
 use crate::reading::stand_in::StandIn;
+use crate::site_draft::{SiteDraft, SiteRequest};
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Offline, Script, ScriptRequest};
 
@@ -93,6 +94,15 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         cancel: &AtomicBool,
     ) -> Result<String, LmError> {
         self.model.glossary(vocabulary, time, cancel)
+    }
+
+    fn site(
+        &mut self,
+        request: &SiteRequest<'_>,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<SiteDraft, LmError> {
+        self.model.site(request, time, cancel)
     }
 
     fn stand_in(&self) -> Option<StandIn> {

@@ -7,3 +7,4 @@ pub mod overheard;
 pub mod probe;
 pub mod spec;
 pub mod stored;
+pub(crate) mod trial;

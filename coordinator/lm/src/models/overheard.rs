@@ -11,6 +11,7 @@ use crate::household::built_in::subtasks::entry_in_short;
 use crate::prompting::setting::Setting;
 use crate::prompting::transcript::{Event, Observer, ReadSubtask, Reading};
 use crate::reading::stand_in::StandIn;
+use crate::site_draft::{SiteDraft, SiteRequest};
 use crate::world::{Interpretation, Step, Vocabulary, WorldRequest};
 use crate::{Answer, Clarification, LanguageModel, LmError, Script, ScriptRequest, Subtask};
 
@@ -137,6 +138,15 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
         cancel: &AtomicBool,
     ) -> Result<String, LmError> {
         self.model.glossary(vocabulary, time, cancel)
+    }
+
+    fn site(
+        &mut self,
+        request: &SiteRequest<'_>,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<SiteDraft, LmError> {
+        self.model.site(request, time, cancel)
     }
 
     fn stand_in(&self) -> Option<StandIn> {

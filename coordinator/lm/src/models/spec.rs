@@ -6,7 +6,7 @@ use std::sync::Arc;
 use lamma_chat::exposure;
 use lamma_chat::extra::Extra;
 use lamma_chat::secret::without_secrets;
-use lamma_domains::records::decode;
+use lamma_pddl::decode;
 
 use crate::chat::{ChatModel, LONGEST};
 use crate::models::cassette::{Record, Replay};
@@ -20,7 +20,7 @@ use crate::{Fallback, LanguageModel, LmError, Offline, Prompts, Wording};
 pub struct Options {
     /// The endpoint (`https://host/v1`); else `OPENAI_BASE_URL`, else OpenAI's own.
     pub base_url: Option<String>,
-    /// The model's name; else `LAMMA_LM_MODEL`.
+    /// The model's name; else `LAMMA_LM_MODEL`, else the server's only model.
     pub model: Option<String>,
     /// The environment variable that holds the key. Local servers need none.
     pub key_variable: String,
@@ -97,7 +97,7 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
     match spec.split_once(':') {
         None if spec == "offline" => Ok(Box::new(offline)),
         None if spec == "openai" => {
-            Ok(backed(chat(http(options)?, options, prompts(options)?)?, offline, options))
+            Ok(backed(chat(http(options)?, &named(options), prompts(options)?)?, offline, options))
         }
         Some(("record", file)) if !file.is_empty() => {
             let prompts = prompts(options)?;
@@ -105,7 +105,7 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
                 LmError::Configuration(format!("--lm record: cannot write {file}: {error}"))
             })?;
             let record = record.of_prompts(prompts.version()).of_profile(prompts.profile.stored());
-            Ok(backed(chat(record, options, prompts)?, offline, options))
+            Ok(backed(chat(record, &named(options), prompts)?, offline, options))
         }
         Some(("replay", file)) if !file.is_empty() => {
             let replay = Replay::read(Path::new(file))
@@ -130,13 +130,22 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
     }
 }
 
+/// The options with the server's only model, if they name none.
+fn named(options: &Options) -> Options {
+    let only = || {
+        let listed = lamma_chat::models::models(&options.endpoint(), &options.key_variable, options.insecure);
+        <[String; 1]>::try_from(listed.ok()?).ok().map(|[name]| name)
+    };
+    Options { model: options.model_name().or_else(only), ..options.clone() }
+}
+
 /// The questions, with the user's own in place of the built-in ones.
 pub(crate) fn prompts(options: &Options) -> Result<Prompts, LmError> {
     let profile = Profile::named(variable(profile::VARIABLE).as_deref()).map_err(LmError::Configuration)?;
     prompts_of(options, profile)
 }
 
-fn prompts_of(options: &Options, profile: Profile) -> Result<Prompts, LmError> {
+pub(crate) fn prompts_of(options: &Options, profile: Profile) -> Result<Prompts, LmError> {
     let prompts = Prompts::built_in(profile);
     match &options.prompts {
         Some(folder) => prompts.with_folder(folder).map_err(LmError::Configuration),
@@ -165,7 +174,7 @@ fn offline(options: &Options) -> Result<Offline, LmError> {
     Ok(offline)
 }
 
-fn variable(name: &str) -> Option<String> {
+pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().map(|value| value.trim().to_owned()).filter(|value| !value.is_empty())
 }
 
@@ -200,7 +209,7 @@ pub(crate) fn chat<T: crate::chat::Transport>(
     prompts: Prompts,
 ) -> Result<ChatModel<T>, LmError> {
     let model = options.model_name().ok_or_else(|| {
-        LmError::Configuration("no model specified: set LAMMA_LM_MODEL or specify the model name".to_owned())
+        LmError::Configuration("no model specified, and the server does not list exactly one: pass --lm-model, or set LAMMA_LM_MODEL".to_owned())
     })?;
     let mut model = ChatModel::new(transport, model, options.repairs, options.seed, prompts)
         .worded(options.wording)

@@ -11,7 +11,8 @@ use lamma_chat::json::json_part;
 use lamma_chat::question::{Subject, World};
 use lamma_chat::refusal;
 use lamma_chat::transport::TransportError;
-use lamma_domains::records::{decode, records};
+use lamma_domains::records::records;
+use lamma_pddl::decode;
 
 use crate::prompting::objections::Dialogue;
 use crate::prompting::profile::Profile;

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{
     Action, AssignOp, Atom, Comparison, Condition, Domain, Effect, GroundAtom, Term, TypedName,
 };
-use lamma_pddl::{Name, ground, substitute};
+use lamma_pddl::{Name, ground, substitute, terms};
 
 use super::vocabulary::Vocabulary;
 
@@ -160,13 +160,13 @@ pub fn is_feasible(
     robot: Option<&Name>,
 ) -> bool {
     let domain = &vocabulary.domain;
-    let achieves = |action: &Action, effect: &Atom| {
+    let achieves = |action: &Action, effect: &Atom, seat: usize| {
         let bound = effect.args.iter().zip(&atom.args).filter_map(|pair| match pair {
             (Term::Variable(variable), Term::Constant(object)) => Some((variable, object)),
             _ => None,
         });
         let mut precondition = action.precondition.clone();
-        for (variable, object) in bound.chain(action.params.first().map(|actor| &actor.name).zip(robot)) {
+        for (variable, object) in bound.chain(action.params.get(seat).map(|actor| &actor.name).zip(robot)) {
             if action.params.iter().any(|param| param.name == *variable && !vocabulary.fits(object, param)) {
                 return false;
             }
@@ -174,17 +174,61 @@ pub fn is_feasible(
         }
         let can_hold = |(needed, set): Literal<'_>| {
             let fact = ground(&needed.predicate, &needed.args);
-            fact.is_none_or(|fact| facts.contains(&fact) == set) || achievable(domain, &needed.predicate, set)
+            let comes =
+                |fact: &GroundAtom| vocabulary.timed.iter().any(|it| it.atom == *fact && it.holds == set);
+            achievable(domain, &needed.predicate, set)
+                || fact.is_none_or(|fact| facts.contains(&fact) == set || comes(&fact))
         };
         literals(&precondition).into_iter().all(can_hold)
-            && robot.is_none_or(|robot| vocabulary.can(robot, &action.name))
+            && robot.is_none_or(|robot| seat > 0 || vocabulary.can(robot, &action.name))
     };
     domain.actions.iter().any(|action| {
         let mut all = effects(&action.effect).into_iter();
         all.any(|(effect, set)| {
-            set == value && effect.predicate == atom.predicate && achieves(action, effect)
+            set == value
+                && effect.predicate == atom.predicate
+                && (achieves(action, effect, 0)
+                    || robot.is_some()
+                        && vocabulary.seats(action).into_iter().any(|at| achieves(action, effect, at)))
         })
     })
+}
+
+/// [`is_feasible`] for a robot, which must also be able to lift a load. A standing team's robot may be loaded now.
+pub fn is_able(
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+    literal: Literal<'_>,
+    robot: &Name,
+) -> bool {
+    let state = vocabulary.state(facts);
+    let is_too_heavy = |action: &Action, lifted: &Name, load: &Name| {
+        let Some(actor) = action.params.first() else { return false };
+        let bound = substitute(&substitute(&action.precondition, lifted, load), &actor.name, robot);
+        bound.conjuncts().into_iter().any(|condition| {
+            let Condition::Compare(_, left, right) = condition else { return false };
+            let names =
+                |object: &Name| terms(condition).any(|it| matches!(it, Term::Constant(own) if own == object));
+            let is_known = state.value(left).is_some() && state.value(right).is_some();
+            names(load) && names(robot) && is_known && !state.holds(condition)
+        })
+    };
+    let mut liftings = Vec::new();
+    if let Some((load, _)) =
+        vocabulary.delivery(literal.0).filter(|_| literal.1 && !vocabulary.is_for_standing_team)
+    {
+        for action in vocabulary.domain.actions.iter().filter(|it| vocabulary.can(robot, &it.name)) {
+            for (atom, _) in effects(&action.effect).into_iter().filter(|(_, set)| !set) {
+                if let Some(Term::Variable(lifted)) =
+                    vocabulary.load_position(&atom.predicate).map(|at| &atom.args[at])
+                    && atom.predicate == literal.0.predicate
+                {
+                    liftings.push(is_too_heavy(action, lifted, load));
+                }
+            }
+        }
+    }
+    is_feasible(vocabulary, facts, literal, Some(robot)) && (liftings.is_empty() || liftings.contains(&false))
 }
 
 #[cfg(test)]

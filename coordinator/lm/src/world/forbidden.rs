@@ -41,21 +41,31 @@ impl Forbidden {
     }
 }
 
-/// A pattern for each of the robots, or the pattern itself if there are none.
-pub fn for_robots(pattern: Forbidden, robots: &[Name]) -> Vec<Forbidden> {
-    let of = |robot: &Name| {
-        let mut own = pattern.clone();
-        let actor = own.args.first_mut()?.get_or_insert_with(|| robot.clone());
-        (actor == robot).then_some(own)
-    };
-    if robots.is_empty() { vec![pattern] } else { robots.iter().filter_map(of).collect() }
+/// A pattern for each of the robots in each seat of a crew, or the pattern itself if there are no robots.
+pub fn for_robots(pattern: Forbidden, robots: &[Name], vocabulary: &Vocabulary) -> Vec<Forbidden> {
+    if robots.is_empty() {
+        return vec![pattern];
+    }
+    let mut patterns = Vec::new();
+    for action in vocabulary.domain.actions.iter().filter(|action| action.name == pattern.action) {
+        for seat in vocabulary.seats(action) {
+            for robot in robots.iter().filter(|it| seat == 0 || vocabulary.fits(it, &action.params[seat])) {
+                let mut own = pattern.clone();
+                let seated = own.args.get_mut(seat).map(|arg| &*arg.get_or_insert_with(|| robot.clone()));
+                if seated == Some(robot) {
+                    patterns.push(own);
+                }
+            }
+        }
+    }
+    patterns
 }
 
 /// Every action of these robots.
 pub fn against_robots(robots: &[Name], vocabulary: &Vocabulary) -> Vec<Forbidden> {
     let actions = vocabulary.domain.actions.iter().filter(|_| !robots.is_empty());
     let any = actions.map(|action| Forbidden::new(action.name.clone(), vec![None; action.params.len()]));
-    any.flat_map(|pattern| for_robots(pattern, robots)).collect()
+    any.flat_map(|pattern| for_robots(pattern, robots, vocabulary)).collect()
 }
 
 /// Every action of the robots (of all, if none is named) that would bring a literal of the condition about.
@@ -83,7 +93,7 @@ pub fn against_effects(condition: &Condition, robots: &[Name], vocabulary: &Voca
                 let patterns = patterns
                     .into_iter()
                     .map(|args| Forbidden { is_too_wide, ..Forbidden::new(action.name.clone(), args) });
-                found.extend(patterns.flat_map(|pattern| for_robots(pattern, robots)));
+                found.extend(patterns.flat_map(|pattern| for_robots(pattern, robots, vocabulary)));
             }
         }
     }

@@ -63,6 +63,8 @@ pub struct Step {
     pub robots: Vec<Name>,
     /// The time by which it is reached, counted from the start of the run.
     pub deadline: Option<f64>,
+    /// The time before which its work does not begin.
+    pub earliest: Option<f64>,
     /// The robots to which a chat model allocates it.
     pub allocated: Vec<Name>,
 }
@@ -114,6 +116,7 @@ pub struct Wanted<'a> {
     /// The steps that the clause's goals wait for.
     pub after: &'a [usize],
     pub deadline: Option<f64>,
+    pub earliest: Option<f64>,
 }
 
 impl Wanted<'_> {
@@ -125,6 +128,7 @@ impl Wanted<'_> {
             lasting: true,
             robots: self.robots.to_vec(),
             deadline: self.deadline,
+            earliest: self.earliest,
             allocated: self.allocated.to_vec(),
         }
     }

@@ -10,7 +10,9 @@ pub(crate) mod dialogue;
 pub(crate) mod effects;
 pub(crate) mod extent;
 pub(crate) mod forbidden;
+mod job;
 mod lexicon;
+mod listing;
 pub(crate) mod meaning;
 pub(crate) mod same_robot;
 mod sequence;
@@ -19,5 +21,6 @@ mod vocabulary;
 pub(crate) mod words;
 
 pub use forbidden::{Described, Forbidden, SUBJECT};
+pub use job::Job;
 pub use meaning::{Interpretation, Meaning, Step, WorldRequest};
 pub use vocabulary::Vocabulary;

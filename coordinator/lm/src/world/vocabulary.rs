@@ -2,13 +2,15 @@
 //! domain, the objects and `world.toml`. The grammar and the prompts for chat models both draw on it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
-use lamma_pddl::ast::{Domain, GroundAtom, Signature, TypedName};
+use lamma_pddl::ast::{Action, Domain, GroundAtom, Signature, TypedName};
 use lamma_pddl::suggest::did_you_mean;
 use lamma_pddl::{Name, Objects, State, TimedLiteral};
 use lamma_roles::{Role, Roles};
 
+use super::job::Table;
 use crate::LmError;
 
 /// A world's types, objects, predicates and actions, with optional comments, aliases and phrases.
@@ -31,6 +33,9 @@ pub struct Vocabulary {
     pub(super) comments: BTreeMap<Name, String>,
     pub(super) aliases: BTreeMap<Name, Vec<String>>,
     pub(super) phrases: Vec<(Signature, String)>,
+    pub(super) jobs: Arc<Table>,
+    /// Work can be made to wait for a time.
+    pub(super) has_clock: bool,
     /// An instruction is a standing rule, and need not name anything to do.
     pub(super) is_for_rule: bool,
     /// The grammar keeps the descriptions in a rule, instead of the objects that fit them now.
@@ -60,6 +65,8 @@ impl Vocabulary {
             comments: BTreeMap::new(),
             aliases: BTreeMap::new(),
             phrases: Vec::new(),
+            jobs: Arc::default(),
+            has_clock: false,
             is_for_rule: false,
             keeps_descriptions: false,
             is_for_standing_team: false,
@@ -95,7 +102,8 @@ impl Vocabulary {
     pub fn with_names(mut self, names: &BTreeMap<String, Vec<String>>) -> Result<Self, LmError> {
         for (name, aliases) in names {
             let known = || self.objects.declared.iter().chain(&self.domain.types).map(|known| &known.name);
-            if !known().any(|known| known == name.as_str()) {
+            let is_type = || self.domain.types.iter().any(|known| known.name == name.as_str());
+            if !self.objects.types.contains_key(&Name::new(name)) && !is_type() {
                 let help = did_you_mean(name, known(), "declare it or remove the entry");
                 return Err(LmError::Configuration(format!(
                     "[names]: `{name}` is not a known object or type; {help}"
@@ -146,6 +154,12 @@ impl Vocabulary {
     #[must_use]
     pub fn at_start(self, time_unit: Option<Duration>) -> Self {
         Self { time_unit, ..self }
+    }
+
+    /// Says whether work can wait for an earliest time, as it can in a run whose actions have durations.
+    #[must_use]
+    pub fn with_clock(self, has_clock: bool) -> Self {
+        Self { has_clock, ..self }
     }
 
     /// Marks the instruction as a standing rule, which may consist of prohibitions alone.
@@ -210,6 +224,20 @@ impl Vocabulary {
     /// Whether a predicate says where a robot is.
     pub(super) fn is_position(&self, predicate: &Name) -> bool {
         self.roles.is_position(predicate)
+    }
+
+    /// The position of the load among a predicate's arguments, if it says where a load lies.
+    pub(super) fn load_position(&self, predicate: &Name) -> Option<usize> {
+        self.roles.subject(predicate, &Role::Lying)
+    }
+
+    /// The positions of an action's robots among its parameters: the actor's, and those of a crew's other members.
+    pub(super) fn seats(&self, action: &Action) -> Vec<usize> {
+        let is_seat = |(at, param): &(usize, &TypedName)| {
+            let mut values = self.values(param).peekable();
+            *at == 0 || values.peek().is_some() && values.all(|it| self.robots.contains(it))
+        };
+        action.params.iter().enumerate().filter(is_seat).map(|(at, _)| at).collect()
     }
 
     /// Whether robots travel by an action.

@@ -137,7 +137,7 @@ impl Prompts {
             };
             let text = std::fs::read(&path)
                 .map_err(|why| why.to_string())
-                .and_then(|bytes| lamma_domains::records::decode(&bytes));
+                .and_then(|bytes| lamma_pddl::decode(&bytes));
             let prompt = text.and_then(|text| Prompt::read(&text)).map_err(|why| cannot(&path, why))?;
             self.texts.insert(*question, prompt);
         }

@@ -64,6 +64,7 @@ struct Step {
     after: Vec<usize>,
     robots: Vec<String>,
     within: Option<f64>,
+    earliest: Option<f64>,
     allocated: Vec<String>,
     then: bool,
     /// No prompt asks for it, but recorded answers may have it.
@@ -512,8 +513,14 @@ impl Prompt<'_> {
         if is_named && literals(&goal).into_iter().any(|it| is_anybodys(it) && !is_theirs(it)) {
             draft.gaps.push(format!("\"{text}\" ({} cannot do that)", joined(&robots)));
         }
-        let wanted =
-            Wanted { text, robots: &robots, allocated: &allocated, after: &after, deadline: step.within };
+        let wanted = Wanted {
+            text,
+            robots: &robots,
+            allocated: &allocated,
+            after: &after,
+            deadline: step.within,
+            earliest: step.earliest,
+        };
         Ok(if step.goal.is_empty() { after } else { draft.want(goal, &wanted, vocabulary).collect() })
     }
 
@@ -568,7 +575,7 @@ impl Prompt<'_> {
                 }
                 pattern.args[at] = Some(Name::new(arg));
             }
-            draft.meaning.forbidden.extend(for_robots(pattern, &robots));
+            draft.meaning.forbidden.extend(for_robots(pattern, &robots, vocabulary));
         }
         Ok(())
     }

@@ -19,6 +19,7 @@ use super::wording::{Wording, objects};
 use crate::text::quotations;
 use crate::world::built_in::grammar::mentions::Sense;
 use crate::world::built_in::grammar::modifiers::{Modifier, modifiers};
+use crate::world::built_in::grammar::times::earliest_times;
 use crate::world::built_in::grammar::{deadlines, is_same};
 use crate::world::completeness::negations::Negation;
 use crate::world::completeness::{Account, not_used};
@@ -67,6 +68,8 @@ pub fn complete(
     let new = reasons.iter().filter(|words| unused.iter().all(|it| !it.contains(words.as_str())));
     meaning.unused.extend(new.map(|words| format!("\"{words}\"")));
     account.quote(reasons);
+    let kept = earliest_times(request).into_iter().filter(|time| time.is_kept(meaning));
+    account.quote(Vec::from_iter(kept.map(|time| request.instruction[time.bytes].to_owned())));
 
     let (texts, mut found) = (texts_in_force(request), Vec::new());
     for (at, &text) in texts.iter().enumerate() {

@@ -108,7 +108,7 @@ impl Prompt<'_> {
                     let count = answer["steps"].as_array().map_or(0, Vec::len);
                     deadlines.push((entry.clone(), count.saturating_sub(usize::from(last.is_some()))));
                 }
-                [key @ ("robots" | "within" | "after")] => {
+                [key @ ("robots" | "within" | "earliest" | "after")] => {
                     let list = last.map(|last| {
                         if key == "robots"
                             && (!is_small || self.qualifies_ban(given, entry, &answer["never"]))

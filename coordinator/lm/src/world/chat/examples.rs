@@ -13,7 +13,7 @@ use super::objects::{shown, type_of};
 use super::prompt::Prompt;
 use crate::prompting::schema::IMPOSSIBLE;
 use crate::world::WorldRequest;
-use crate::world::effects::{is_feasible, is_static};
+use crate::world::effects::{is_able, is_static};
 use crate::world::words::stems;
 
 /// The examples have this many commands.
@@ -32,6 +32,8 @@ struct Sample<'a> {
     robot: &'a str,
     /// As a person would say it.
     said: String,
+    /// Whether the command makes sense for any object of its type.
+    suits_all: bool,
 }
 
 fn spoken(name: &str) -> String {
@@ -43,17 +45,21 @@ impl<'a> Sample<'a> {
     /// Each `turn` has other objects, since a small model repeats those that it sees often.
     fn new(command: &'a Command, turn: usize, prompt: &'a Prompt<'_>) -> Option<Self> {
         let vocabulary = &prompt.goals.vocabulary;
+        let listed = prompt.listed_objects(command);
         (turn..turn + MOST_TRIES).chain(0..turn).find_map(|turn| {
             let object = |at: usize| {
                 Vec::from_iter(vocabulary.values(&command.slots[at].1)).into_iter().cycle().nth(turn + at)
             };
-            let objects: Vec<&Name> = (0..command.slots.len()).map(object).collect::<Option<_>>()?;
+            let objects: Vec<&Name> = match listed.iter().cycle().nth(turn) {
+                Some(objects) => objects.clone(),
+                None => (0..command.slots.len()).map(object).collect::<Option<_>>()?,
+            };
             let goal =
                 command.atom_of(&Vec::from_iter(objects.iter().map(|it| Term::Constant((*it).clone()))));
             let own = objects.iter().copied().filter(|it| vocabulary.robots.contains(*it));
-            let robot = own.chain(&vocabulary.robots).find(|robot| {
-                is_feasible(vocabulary, prompt.request.facts, (&goal, command.value), Some(robot))
-            })?;
+            let robot = own
+                .chain(&vocabulary.robots)
+                .find(|robot| is_able(vocabulary, prompt.request.facts, (&goal, command.value), robot))?;
             let objects = Vec::from_iter(objects.into_iter().map(|it| shown(vocabulary, it)));
             let said = command.text(&Vec::from_iter(objects.iter().map(|it| spoken(it))));
             let said = match command.kind {
@@ -69,13 +75,16 @@ impl<'a> Sample<'a> {
                 }
                 _ => said,
             };
-            Some(Sample { command, objects, robot: robot.as_str(), said })
+            let count = command.slots.first().map_or(0, |(_, param)| vocabulary.values(param).count());
+            let suits_all = listed.is_empty() || command.kind == Kind::Transport || listed.len() == count;
+            Some(Sample { command, objects, robot: robot.as_str(), said, suits_all })
         })
     }
 
     /// The command with another phrase for its first object. `{}` stands for that object's type.
     fn about(&self, phrase: &str) -> Option<String> {
-        let kind = Some(type_of(&self.command.slots.first()?.1)).filter(|kind| *kind != "object")?;
+        let kind = Some(type_of(&self.command.slots.first()?.1))
+            .filter(|kind| *kind != "object" && self.suits_all)?;
         Some(self.command.text(&[&[phrase.replace("{}", kind).as_str()], &self.objects[1..]].concat()))
     }
 
@@ -114,7 +123,9 @@ impl Prompt<'_> {
     fn samples(&self) -> Option<[Sample<'_>; COMMANDS]> {
         let mut all = Vec::from_iter(self.goals.commands.iter().map(|(command, _)| command));
         all.retain(|command| Sample::new(command, 0, self).is_some());
-        if all.iter().any(|command| command.kind <= Kind::Work) {
+        if all.iter().any(|command| !self.listed_objects(command).is_empty()) {
+            all.retain(|command| !self.listed_objects(command).is_empty());
+        } else if all.iter().any(|command| command.kind <= Kind::Work) {
             all.retain(|command| command.kind <= Kind::Work);
         }
         if all.len() > COMMANDS {
@@ -136,10 +147,13 @@ impl Prompt<'_> {
         };
         let goal = |sample: &Sample<'_>| entry(sample.command.text(&sample.objects).into(), sample);
         let commands = || self.goals.commands.iter().map(|(command, _)| command);
-        let [avoided, closed] = [2, 0].map(|turn| {
+        let [avoided, closed] = [(2, [due, guarded]), (0, [spared, spared])].map(|(turn, work)| {
             let trip =
                 commands().find(|it| it.kind == Kind::Travel).and_then(|it| Sample::new(it, turn, self));
-            trip.and_then(|it| it.objects.get(1).copied()).unwrap_or(guarded.robot)
+            let place = trip.and_then(|it| it.objects.get(1).copied());
+            place
+                .or_else(|| self.idle_place(&work.map(|it| &it.objects[..]).concat()))
+                .unwrap_or(guarded.robot)
         });
         let idle = self.request.vocabulary.robots.last().map_or(all.robot, Name::as_str);
         let unit = if self.request.vocabulary.time_unit.is_some() { "minutes" } else { "steps" };
@@ -175,7 +189,8 @@ impl Prompt<'_> {
             let answer = json!([entry(every.into(), second), format!("except {object}")]);
             found.push((format!("{each} but {}.", spoken(object)), answer));
         }
-        if let Some((quantity, ..)) = self.quantities().next() {
+        if let Some((quantity, ..)) = self.quantities().next().filter(|_| !self.request.vocabulary.has_jobs())
+        {
             found.push((
                 format!("Get {} up to 7.", spoken(&quantity)),
                 json!([format!("set {quantity} to 7")]),

@@ -11,6 +11,7 @@ use super::objects::{joined, shown};
 use super::prompt::{EXTENT, Prompt, signature};
 use crate::text::letter_case::strip_prefix;
 use crate::world::WorldRequest;
+use crate::world::built_in::grammar::times::earliest_times;
 
 const TASK: &str = r#"A person tells a robot team what is wanted, in any language and in any words, perhaps by naming a problem. Translate that into the commands below. Give only the commands that are asked for: a planner works out the steps, the routes and who does what. Decide descriptions and conditions by the facts below.
 Answer with JSON: {"steps": [ENTRY, …], "unused": [TEXT, …]}
@@ -28,6 +29,8 @@ An ENTRY is one of these:
 - {"unclear": WORDS}: these words are a question, are too ambiguous to act on, or ask for something that no entry expresses.
 - "impossible": the world has no such object, or no command with that meaning. Never put a different one in its place."#;
 
+const EARLIEST: &str = r#"- "not before N UNIT": the work on the command before it does not begin until this time, counted from the start."#;
+
 const UNUSED: &str = r#"The answer must account for every object, robot, negation and time that the person mentions. List in "unused" those that rightly lead to no entry: the name of an object that is only a landmark, part of a condition, compared, excepted or taken back, and the exact words of a negation that forbids nothing or of a time that is no deadline."#;
 
 const FACTS: &str = r#"Among the facts, "p b: a1, a2" stands for (p a1 b) and (p a2 b), and "a p: b1, b2" for (p a b1) and (p a b2). Whatever is not listed is false, unless the list says that it is incomplete."#;
@@ -37,6 +40,7 @@ impl Prompt<'_> {
     pub(super) fn full_format(&self) -> Vec<String> {
         let vocabulary = self.request.vocabulary;
         let mut lines = vec![TASK.to_owned()];
+        lines.extend(vocabulary.has_clock.then(|| EARLIEST.to_owned()));
         lines.extend(vocabulary.is_for_standing_team.then(|| format!("- {EXTENT}")));
         let units = if vocabulary.time_unit.is_some() { "steps, seconds, minutes, hours" } else { "steps" };
         lines.extend([
@@ -71,8 +75,17 @@ impl Prompt<'_> {
                 _ => None,
             }
         };
+        let earliest = || {
+            strip_prefix(text, "not before ")?;
+            match &earliest_times(&WorldRequest { instruction: text, ..*self.request })[..] {
+                [time] if time.bytes.end == text.len() => time.value,
+                _ => None,
+            }
+        };
         if text.eq_ignore_ascii_case("then") {
             Some(json!({"then": true}))
+        } else if let Some(time) = earliest() {
+            Some(json!({"earliest": time}))
         } else if let Some(robot) = robot("by ") {
             Some(json!({"robots": [robot]}))
         } else if let Some(robot) = robot("not by ").or(robot("not ")) {

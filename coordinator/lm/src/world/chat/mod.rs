@@ -15,6 +15,7 @@ mod examples;
 mod format;
 pub mod glossary;
 pub mod goals;
+mod jobs;
 mod map;
 mod modifiers;
 mod movement;

@@ -15,6 +15,7 @@ use super::prompt::{Modifier, Prompt};
 use crate::text::letter_case::strip_prefix;
 use crate::text::quotations;
 use crate::world::WorldRequest;
+use crate::world::built_in::grammar::times::earliest_times;
 use crate::world::words::words;
 
 /// A schema lists at most so many of each kind.
@@ -28,8 +29,15 @@ impl Prompt<'_> {
             return amounts.collect();
         }
         let mut bounds = vec![("then".to_owned(), json!({"then": true}))];
-        for time in cues::times(self.request).into_iter().take(MOST / 2) {
+        let starts = earliest_times(self.request);
+        for time in starts.iter().filter(|_| vocabulary.has_clock).take(MOST / 4) {
             let Some(value) = time.value else { continue };
+            let seconds = vocabulary.time_unit.map_or(value, |unit| value * unit.as_secs_f64());
+            bounds.push((format!("not before {seconds} seconds"), json!({"earliest": value})));
+        }
+        for time in cues::times(self.request).into_iter().take(MOST / 2) {
+            let is_start = starts.iter().any(|start| start.bytes.contains(&time.bytes.start));
+            let Some(value) = time.value.filter(|_| !is_start) else { continue };
             let about = Vec::from_iter(time.about(self.request).iter().map(ToString::to_string));
             let texts = [
                 format!("within {}", time.text),
@@ -141,6 +149,8 @@ impl Prompt<'_> {
                 .flat_map(|it| &it.about)
                 .any(|it| shown(vocabulary, it).eq_ignore_ascii_case(object));
         }
-        entry["within"].is_number() || entry["then"] == true && cues::order(instruction).is_some()
+        entry["within"].is_number()
+            || entry["earliest"].is_number()
+            || entry["then"] == true && cues::order(instruction).is_some()
     }
 }

@@ -127,6 +127,7 @@ impl<'a> Prompt<'a> {
         }
         lines.push(format!("\nCommands:\n{}\n", self.commands().join("\n")));
         lines.extend(self.objects());
+        lines.extend(self.jobs());
         let vocabulary = self.request.vocabulary;
         let state = self.state_view();
         for term in vocabulary.domain.predicates.iter().chain(&vocabulary.domain.functions) {

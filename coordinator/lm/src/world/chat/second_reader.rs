@@ -251,7 +251,8 @@ impl<'a> SecondReader<'a> {
             let (named, given) = (robots(wanted), robots(step));
             let has_robots = named.is_empty() || !given.is_empty() && given.is_subset(&named);
             let is_undone = wanted.lasting && !step.lasting && meaning.steps.len() > own.steps.len();
-            if !(is_as_due && is_in_order && has_robots) || is_undone {
+            let is_as_late = wanted.earliest.is_none() || wanted.earliest == step.earliest;
+            if !(is_as_due && is_as_late && is_in_order && has_robots) || is_undone {
                 return Comparison::Differs;
             }
             adds |=

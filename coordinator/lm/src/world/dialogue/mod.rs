@@ -11,6 +11,7 @@ mod phrases;
 pub mod reader;
 mod shortfalls;
 pub mod turn;
+mod vetting;
 
 use crate::Note;
 
@@ -56,7 +57,7 @@ impl Meaning {
                 && a.after == b.after
                 && a.lasting == b.lasting
                 && a.robots == b.robots
-                && a.deadline == b.deadline
+                && (a.deadline, a.earliest) == (b.deadline, b.earliest)
         };
         self.steps.len() == other.steps.len()
             && self.steps.iter().zip(&other.steps).all(is_same)

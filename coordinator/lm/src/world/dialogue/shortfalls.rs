@@ -13,14 +13,15 @@ use crate::world::{Meaning, WorldRequest};
 
 impl Interpretation {
     /// Gives each meaning its extent, and lists the shortfalls among its assumptions. A meaning with a
-    /// shortfall that needs the user's consent becomes a question that offers it.
+    /// shortfall that needs the user's consent becomes a question that offers it, and so does one that fails
+    /// the checks of `vetting.rs`.
     #[must_use]
     pub fn extended(self, request: &WorldRequest<'_>) -> Interpretation {
         let (_, answers) = split(request.instruction);
         // An answer that is a new instruction takes the words before it back.
         let new = answers.last().copied().filter(|answer| understood(request, answer).is_some());
         let request = &WorldRequest { instruction: new.unwrap_or(request.instruction), ..*request };
-        match self {
+        match self.vetted(request) {
             Interpretation::Understood(mut meaning) => {
                 let gaps = note(&mut meaning, request);
                 if gaps.is_empty() || request.assume {

@@ -10,8 +10,9 @@ use super::Parsed;
 use super::frames::{Frame, Source};
 use super::world::World;
 use crate::Note;
+use crate::reading::assumption::Assumption;
 use crate::world::effects::{effects, is_feasible, literals};
-use crate::world::meaning::{Meaning, Step};
+use crate::world::meaning::{MOST_READINGS, Meaning, Step, step};
 use crate::world::words::Word;
 
 /// Terms are tried in the place of an unknown word only in an instruction of up to so many bytes.
@@ -19,6 +20,7 @@ const LONGEST: usize = 400;
 /// Each try parses it again, so its parse must have taken little work too.
 const MOST_WORK: usize = super::chart::MOST_WORK / 4;
 const MOST_TERMS: usize = 12;
+const MOST_EXAMPLES: usize = 5;
 /// Objects that are tried for an example.
 const MOST_TRIED: usize = 8;
 
@@ -37,7 +39,19 @@ impl World<'_> {
             [] => " Give a PDDL goal with --goal.".to_owned(),
             examples => format!(" Sentences that work in this world: \"{}\".", examples.join("\", \"")),
         };
-        (format!("{lesson}{examples}"), readings)
+        // The jobs of the named objects are likelier than a guess at a word.
+        let heads =
+            parsed.sentences.iter().filter(|_| self.vocabulary.has_jobs()).flat_map(|(it, _)| it.heads());
+        let named = heads.filter(|(_, group)| group.objects.len() == 1).flat_map(|(_, group)| group.objects);
+        let jobs = self.open_jobs(&named.collect()).into_iter().take(MOST_READINGS).map(|job| Meaning {
+            steps: vec![Step { text: job.name.clone(), ..step(job.goal.clone()) }],
+            assumptions: vec![Assumption::Guessed.note(format!("the job \"{}\" is meant", job.name))],
+            ..Meaning::default()
+        });
+        let is_listed =
+            |reading: &Meaning| reading.steps.iter().all(|it| self.vocabulary.is_listed(&it.goal));
+        let (listed, others): (Vec<_>, Vec<_>) = readings.into_iter().partition(is_listed);
+        (format!("{lesson}{examples}"), listed.into_iter().chain(jobs).chain(others).collect())
     }
 
     /// The nearest term is one with which the instruction would be understood, or else one that is spelt alike.
@@ -65,9 +79,11 @@ impl World<'_> {
         };
         let mut types =
             Vec::from_iter(self.vocabulary.domain.types.iter().map(|kind| &kind.name).take(MOST_TERMS));
-        types.sort_by_key(|kind| {
-            self.vocabulary.values(&TypedName::new("x", (*kind).clone())).any(|it| self.is_robot(it))
-        });
+        let has_robots = |kind: &Name| {
+            self.vocabulary.values(&TypedName::new("x", kind.clone())).any(|it| self.is_robot(it))
+        };
+        types.sort_by_key(|kind| has_robots(kind));
+        types.retain(|kind| !self.vocabulary.has_jobs() || !has_robots(kind));
         let as_type = Vec::from_iter(
             types.into_iter().filter_map(|kind| Some((kind, with(&format!("{kind}{ending}"))?))).take(2),
         );
@@ -102,12 +118,16 @@ impl World<'_> {
         frame.source == Source::Location && self.vocabulary.domain.actions.iter().any(moves_by_itself)
     }
 
-    /// One sentence for each of the first frames, checked by reading it.
+    /// One sentence for each of the first kinds of listed work, or else of the first frames, checked by reading it.
     pub(crate) fn examples(&self) -> Vec<String> {
         self.examples_of(|_| true)
     }
 
     fn examples_of(&self, is_wanted: impl Fn(&Frame) -> bool) -> Vec<String> {
+        let listed = self.listed_examples(MOST_EXAMPLES);
+        if !listed.is_empty() {
+            return listed;
+        }
         let can_be = |step: &Step| {
             !matches!(step.goal, Condition::Exists(..))
                 && literals(&step.goal)
@@ -150,6 +170,6 @@ impl World<'_> {
         };
         let mut seen = BTreeSet::new();
         let frames = self.frames.iter().filter(|frame| is_wanted(frame));
-        frames.filter_map(example).filter(|text| seen.insert(text.clone())).take(5).collect()
+        frames.filter_map(example).filter(|text| seen.insert(text.clone())).take(MOST_EXAMPLES).collect()
     }
 }

@@ -62,7 +62,11 @@ impl Walk<'_> {
                 self.mission.items += 1;
                 self.links.push("then");
             }
-            "someday" => self.doubt(&part.span, "the work would start now", true),
+            "someday" => {
+                let follows_work = self.mission.clauses.iter().any(Clause::is_work);
+                self.begin = self.earliest(part, follows_work);
+            }
+            "postponed" => self.postpone(part.get("someday").ok_or(Unread::Context)?),
             "cancel" => self.withhold(&text, "it withdraws work"),
             // Repetitions and stays are left to `extent::extend`, which compares them with the finished
             // mission.
@@ -244,13 +248,16 @@ impl Walk<'_> {
         let tokens = &sentence.tokens[span.clone()];
         let has = |classes: &[&str]| tokens.iter().any(|word| classes.iter().any(|class| word.is_a(class)));
         let mut objects = BTreeSet::new();
-        let mut has_terms = false;
+        let (mut has_terms, mut has_orders) = (false, false);
         let mut at = span.start;
         while at < span.end {
             let named = sentence.named(at);
             has_terms |= named.is_none()
                 && (sentence.is_term(at) && !sentence.tokens[at].is_a("harmless")
                     || sentence.tokens[at].value().is_some());
+            let word = &sentence.tokens[at];
+            has_orders |= named.is_none()
+                && (word.value().is_some() && !word.is_one() || self.world.is_listed_work(word));
             objects.extend(named.iter().flat_map(|it| it.objects.iter().cloned()));
             at = named.map_or(at + 1, |it| it.span.end);
         }
@@ -264,17 +271,40 @@ impl Walk<'_> {
                 && !has(&["loaded"])
             || explains_ban
             || is_harmless;
-        let is_withheld = has(&["withheld", "someday"]);
+        // In a world with jobs, these words do not bear on the work: "last year", "there is a queue already", "it needs air, so …".
+        let is_idle = |at: usize, word: &Word| {
+            let is_past =
+                word.is("last") && tokens.get(at + 1).is_some_and(|it| it.is("year month week night time"));
+            let is_news = word.is("already") && tokens[0].is("there") && objects.is_empty();
+            self.world.vocabulary.has_jobs() && (is_past || is_news || is_reason && word.is_form_of("need"))
+        };
+        let bears =
+            |class: &str| tokens.iter().enumerate().any(|(at, word)| word.is_a(class) && !is_idle(at, word));
+        let is_withheld = bears("withheld") || has(&["someday"]);
         let warns = has(&["hazard", "blocked"]) || has(&["unusable"]) && !is_harmless || has_terms;
         let text = sentence.text(&part.span).to_owned();
-        if is_withheld || objects.is_empty() && (!is_placed || warns && !explains_ban) {
+        // Where the work is listed, few words can bear on it. Damage is a motive, but a spill may close a place.
+        let is_about_things = !objects.is_empty() && !objects.iter().any(|it| self.world.is_place(it));
+        let lacks_supplies =
+            matches!(tokens, [.., out, of, last] if out.is("out") && of.is("of") && last.is_plural());
+        let is_motive = self.world.vocabulary.has_jobs()
+            && !bears("binding")
+            && !has_orders
+            && (is_about_things || !has(&["hazard", "blocked"]) && (!has(&["unusable"]) || lacks_supplies))
+            && !objects.iter().any(|it| self.world.is_robot(it));
+        if is_withheld || objects.is_empty() && !is_motive && (!is_placed || warns && !explains_ban) {
             self.doubt(&part.span, "this may affect what should be done", is_withheld);
         } else {
             self.mission
                 .scope
                 .referents
                 .splice(0..0, (objects.len() == 1).then(|| Group::of(objects.iter().cloned().collect())));
-            self.mission.remarks.push(Remark { text, objects, is_harmless: is_harmless && !warns });
+            self.mission.remarks.push(Remark {
+                text,
+                objects,
+                is_harmless: is_harmless && !warns,
+                is_motive,
+            });
         }
     }
 

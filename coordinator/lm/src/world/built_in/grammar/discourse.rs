@@ -59,6 +59,8 @@ pub struct Walk<'a> {
     other_branch: Range<usize>,
     /// A deadline that leads the clauses.
     pub due: Option<f64>,
+    /// An earliest time that leads the clauses.
+    pub begin: Option<f64>,
     /// In the household, the token up to which text that is not understood has been searched for known
     /// phrases (islands).
     pub scanned: usize,
@@ -82,6 +84,7 @@ impl<'a> Walk<'a> {
             is_chain: false,
             other_branch: 0..0,
             due: None,
+            begin: None,
             scanned: 0,
             seen: BTreeSet::new(),
         }
@@ -245,7 +248,16 @@ impl<'a> Walk<'a> {
         let text = self.sentence.text(&node.span);
         let time = limit.or(by_then.map(|(_, time)| time));
         let times = reading.get("repeat").and_then(|it| it.numbers().next());
-        let mut clause = Clause { marks, times, deadline: time.or(self.due), ..Clause::new(text, effects) };
+        let is_sequel = ["then", "finally", "ordered"].iter().any(|mark| marks.contains(mark));
+        let own_start = reading.get("someday").and_then(|time| self.earliest(time, is_sequel));
+        let (deadline, earliest) = (time.or(self.due), own_start.or(self.begin));
+        let mut clause = Clause { marks, times, deadline, earliest, ..Clause::new(text, effects) };
+        if clause.has("resumed") && clause.earliest.is_none() {
+            self.doubt(&node.span, "it is not clear which time is meant", true);
+        }
+        if own_start.is_some() && !clause.is_work() {
+            self.doubt(&node.span, "the time may be for the work, or the end of the prohibition", true);
+        }
         // The household takes every deadline for the whole instruction.
         if clause.is_prohibition() && !self.world.vocabulary.is_household() {
             self.behind_prohibition(&reading, &node.span, &clause, time);
@@ -323,9 +335,6 @@ impl<'a> Walk<'a> {
         {
             return Err("it is not clear what it refers to".into());
         }
-        if let Some(time) = reading.get("someday") {
-            self.aside(time)?;
-        }
         if let Some(purpose) = reading.get("purpose") {
             let object = reading
                 .children
@@ -389,6 +398,7 @@ impl<'a> Walk<'a> {
         };
         old.is_void = true;
         clause.deadline = clause.deadline.or(old.deadline);
+        clause.earliest = clause.earliest.or(old.earliest);
         clause.after.clone_from(&old.after);
         let moved =
             |it: &Clause| Vec::from_iter(it.conditions().filter_map(|it| self.world.moved(it)).cloned());
@@ -529,12 +539,14 @@ impl<'a> Walk<'a> {
             .any(is_trigger)
     }
 
-    /// "When the gate is open, move the tote" waits for something that is no part of the work and has not been asked for.
+    /// "When the gate is open, move the tote" waits for something that is no listed job or part of the work, nor asked for.
     fn is_awaited(&self, earlier: &Range<usize>, later: &Range<usize>) -> bool {
         let clauses = &self.mission.clauses;
         let asked = self.work_before(earlier.start.min(later.start));
         let is_new = |state: &Condition| {
-            !self.world.holds(state) && asked.iter().flat_map(|it| &it.goals).all(|it| it.condition != *state)
+            !self.world.holds(state)
+                && !(self.world.vocabulary.has_jobs() && self.world.vocabulary.is_listed(state))
+                && asked.iter().flat_map(|it| &it.goals).all(|it| it.condition != *state)
         };
         let is_event = |event: &Clause| {
             let has_subject =
@@ -602,6 +614,7 @@ impl<'a> Walk<'a> {
             {
                 self.mission.crew = before.crew;
                 self.mission.deadline = before.deadline;
+                self.mission.earliest = before.earliest;
                 self.mission.clauses.splice(..before.clauses.len(), before.clauses);
             }
         }
@@ -679,8 +692,14 @@ impl<'a> Walk<'a> {
         }
         let robots = last.effects.goals.first().filter(|_| last.has("by")).map(|goal| goal.robots.clone());
         for clause in earlier {
-            clause.deadline =
-                clause.deadline.or(last.deadline.filter(|_| !clause.has("anytime") && self.due.is_none()));
+            // A clause with a time of its own gets no other.
+            let is_untimed = clause.deadline.is_none() && clause.earliest.is_none();
+            if is_untimed && !last.has("postponed") && clause.after.is_empty() && last.after.is_empty() {
+                clause.earliest = last.earliest;
+            }
+            if is_untimed && !clause.has("anytime") && self.due.is_none() {
+                clause.deadline = last.deadline;
+            }
             robots.iter().for_each(|robots| clause.assign(robots));
         }
     }
@@ -693,6 +712,7 @@ impl<'a> Walk<'a> {
             ["please", "polite", "then", "first", "branch"].iter().any(|mark| self.seen.contains(mark))
                 || own.iter().any(|clause| {
                     clause.deadline.is_some()
+                        || clause.earliest.is_some()
                         || !clause.may_report() && !clause.has("terse") && !clause.has("fragment")
                 });
         let may_report = own.iter().any(|clause| clause.may_report());

@@ -37,6 +37,9 @@ impl World<'_> {
         if clause.has("nothing") {
             return self.formula("(and)", &self.act(clause, &scope)?);
         }
+        if let Some(jobs) = clause.get("jobs") {
+            return self.selected_work(jobs, self.act(clause, &scope)?, &scope);
+        }
         if clause.has("any") && clause.has("each") {
             return Err("say which of them is wanted".into());
         }
@@ -72,6 +75,15 @@ impl World<'_> {
             }
             let mut effects = self.effects(act.clone(), &scope)?;
             effects.cost += act.cost;
+            effects.cost += self.cost_beside_table(&act);
+            // "Don't paint it before 200 s" asks for a job, and "don't enter the hall before 200 s" for nothing.
+            if act.has("postponed")
+                && !effects.goals.iter().all(|it| self.vocabulary.is_listed(&it.condition))
+            {
+                return Err(Unread::Unlikely);
+            }
+            effects.cost +=
+                4 * Cost::from(act.is_negated && conjunct.has("limit") && self.vocabulary.has_jobs());
             let is_known = act.sole_robot().is_some()
                 || act.has("moves_itself")
                 || act.arguments.iter().all(|it| it.role == "to");
@@ -315,10 +327,18 @@ impl World<'_> {
 
     /// The goals of an act, whose further phrases say where things are now or where the work is to be done.
     fn work(&self, act: &Act, scope: &Scope) -> Result<Effects, Unread> {
+        if let Some(found) = self.delivered(act, scope) {
+            return found;
+        }
         let why = match self.reached(act, scope, false) {
             Ok(found) => return Ok(found),
             Err(why) => why,
         };
+        if self.vocabulary.has_jobs()
+            && let Ok(found) = self.worked_at(act, scope).or_else(|_| self.with_own_tool(act, scope))
+        {
+            return Ok(found);
+        }
         let mut plain = act.clone();
         let roles = Vec::from_iter(act.arguments.iter().map(|it| it.role));
         let found = match roles[..] {
@@ -491,6 +511,10 @@ impl World<'_> {
         if let [theme, own] = &mut act.arguments[..]
             && own.group.has("own")
         {
+            self.keep_deliverable(&mut theme.group);
+            if theme.group.count == Count::One && theme.group.objects.len() > 1 {
+                return Err(format!("say which of {}", listed(&theme.group.objects)).into());
+            }
             own.group.objects = theme
                 .group
                 .objects
@@ -500,7 +524,10 @@ impl World<'_> {
             act.marks.push("respectively");
         }
         let linker = Linker::new(self, &act, is_test);
-        let (candidates, cost) = self.fitting(&act, &linker)?;
+        let (mut candidates, cost) = self.fitting(&act, &linker)?;
+        if self.vocabulary.has_jobs() && !is_test {
+            self.keep_listed(&act, &linker, &mut candidates);
+        }
         let mut found = Effects { cost, ..Effects::default() };
         let tuples = Chooser { world: self, act: &act, linker: &linker, scope }
             .tuples(candidates.clone(), &mut found)?;
@@ -595,7 +622,7 @@ impl World<'_> {
         atom.args.iter().filter(|_| is_moving).find_map(robot)
     }
 
-    /// The place that a fixed fact gives to an object: "its destination".
+    /// The place that a job or a fixed fact gives to an object: "its destination".
     fn destination(&self, object: &Name, relation: &[Word]) -> Result<Name, Unread> {
         let is_fixed = |frame: &&Frame| {
             let is_said =
@@ -607,7 +634,9 @@ impl World<'_> {
         let facts = self.frames.iter().filter(is_fixed).flat_map(|frame| self.facts_of(&frame.name));
         let places = facts
             .filter(|fact| fact.args.len() == 2 && fact.args[0] == *object && self.is_place(&fact.args[1]));
-        only(BTreeSet::from_iter(places.map(|fact| &fact.args[1])).into_iter())
+        let listed = self.vocabulary.destination(object).filter(|_| relation.is_empty());
+        listed
+            .or_else(|| only(BTreeSet::from_iter(places.map(|fact| &fact.args[1])).into_iter()))
             .cloned()
             .ok_or_else(|| format!("{object} has no unique location").into())
     }

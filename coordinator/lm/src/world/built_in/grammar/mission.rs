@@ -30,6 +30,7 @@ pub struct Clause {
     /// Its own marks, and those of the joint before it.
     pub marks: Vec<&'static str>,
     pub deadline: Option<f64>,
+    pub earliest: Option<f64>,
     /// How often it is to be carried out.
     pub times: Option<f64>,
     /// The clauses that it waits for.
@@ -51,6 +52,8 @@ pub struct Remark {
     pub text: String,
     pub objects: BTreeSet<Name>,
     pub is_harmless: bool,
+    /// It only says why work on its objects is wanted.
+    pub is_motive: bool,
 }
 
 #[derive(Clone, Default)]
@@ -79,6 +82,8 @@ pub struct Mission {
     pub skipped: Option<String>,
     /// The deadline of the goals that have none of their own.
     pub deadline: Option<f64>,
+    /// Likewise, the time before which they do not begin.
+    pub earliest: Option<f64>,
     pub crew: Option<Vec<Name>>,
     /// Phrases that have to be taken up by a clause.
     pub topics: Vec<(String, Vec<Name>)>,
@@ -99,8 +104,17 @@ pub struct Mission {
 
 impl Clause {
     pub fn new(text: &str, effects: Effects) -> Self {
-        let (marks, deadline, times, after, is_void) = Default::default();
-        Clause { text: text.into(), effects: Rc::new(effects), marks, deadline, times, after, is_void }
+        let (marks, deadline, earliest, times, after, is_void) = Default::default();
+        Clause {
+            text: text.into(),
+            effects: Rc::new(effects),
+            marks,
+            deadline,
+            earliest,
+            times,
+            after,
+            is_void,
+        }
     }
 
     pub fn has(&self, mark: &str) -> bool {
@@ -223,7 +237,7 @@ impl Mission {
             draft.add(Condition::TRUE, &Wanted { text, ..Wanted::default() }, 0, world.vocabulary);
             self.notes.push(Note::remark(format!("\"{text}\" requires no action in the current state")));
         }
-        self.account(&draft);
+        self.account(&draft, world);
         draft.meaning.assumptions = self.notes;
         draft.gaps = self.gaps;
         (draft, self.doubts)
@@ -273,6 +287,7 @@ impl Mission {
                 (clause.has("fragment") || clause.has("again") || is_next)
                     && !clause.is_void
                     && !clause.has("then")
+                    && clause.earliest.is_none()
                     && *other > at
             };
             let again = self.clauses.iter().enumerate().filter(repeats).flat_map(|(_, it)| &it.effects.goals);
@@ -410,6 +425,7 @@ impl Mission {
                         robots: &goal.robots,
                         after: &after,
                         deadline,
+                        earliest: clause.earliest.or(self.earliest),
                         ..Wanted::default()
                     };
                     let index = draft.meaning.steps.len();
@@ -458,7 +474,7 @@ impl Mission {
     }
 
     /// Asks about what has been said and has led to nothing.
-    fn account(&mut self, draft: &Draft) {
+    fn account(&mut self, draft: &Draft, world: &World<'_>) {
         let live = || self.clauses.iter().filter(|clause| !clause.is_void);
         let wanted = BTreeSet::from_iter(self.clauses.iter().flat_map(Clause::objects));
         let mut banned =
@@ -476,8 +492,17 @@ impl Mission {
                 self.gaps.push(format!("\"{text}\": say what to do with it, or where it should go"));
             }
         }
-        for Remark { text, objects, is_harmless } in &self.remarks {
+        // A remark about one of a group may be an exception.
+        let by_name = live().flat_map(|clause| &clause.effects.goals).filter(|goal| !goal.is_described);
+        let by_name = Vec::from_iter(by_name.map(|goal| &goal.condition));
+        let is_explained = |object: &Name| {
+            let is_there = |it: &Name| world.containers(it).contains(&object);
+            world.is_place(object) && wanted.iter().any(|it| is_there(it))
+                || by_name.iter().any(|goal| mentions(goal, object))
+        };
+        for Remark { text, objects, is_harmless, is_motive } in &self.remarks {
             if objects.is_empty()
+                || *is_motive && objects.iter().all(is_explained)
                 || objects.iter().any(|it| banned.contains(it) || *is_harmless && wanted.contains(it))
             {
                 self.notes.push(Note::remark(format!("\"{text}\" asks for nothing")));

@@ -7,7 +7,8 @@
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `extension`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `routes`, `prohibitions`, `lasting` |
-//! | sentences to a mission | `discourse`, `asides`, `mission`, `choices`, `ambiguities`, `qualifiers`, `modifiers`, `extent` |
+//! | the table of jobs | `listed`, `selection` |
+//! | sentences to a mission | `discourse`, `asides`, `times`, `mission`, `choices`, `ambiguities`, `qualifiers`, `modifiers`, `extent` |
 //! | the household, whose network reads the rest | `outline`, `islands`, `part`, `caveats` |
 //! | a mission to English | `generate`, `read_back`, `wording`, `samples` |
 //!
@@ -35,6 +36,7 @@ mod group;
 mod islands;
 mod lasting;
 mod links;
+mod listed;
 pub(crate) mod mentions;
 mod mission;
 pub(crate) mod modifiers;
@@ -52,12 +54,14 @@ mod routes;
 mod rules;
 mod samples;
 mod scope;
+mod selection;
 mod senses;
 mod sentence;
 pub(crate) mod sorts;
 mod spelling;
 #[cfg(test)]
 mod tests;
+pub(crate) mod times;
 mod tree;
 mod wording;
 mod world;
@@ -363,7 +367,10 @@ pub fn is_same(one: &Meaning, other: &Meaning) -> bool {
                 .iter()
                 .flat_map(|at| all.get(*at).into_iter().flat_map(|it| it.1.iter()).chain([at]));
             let robots = BTreeSet::from_iter(step.robots.iter().cloned());
-            all.push(((step.goal.clone(), step.lasting, step.deadline, robots), earlier.copied().collect()));
+            all.push((
+                (step.goal.clone(), step.lasting, step.deadline, step.earliest, robots),
+                earlier.copied().collect(),
+            ));
         }
         all
     };

@@ -62,6 +62,7 @@ impl World<'_> {
             "every",
             "nearest",
             "identical",
+            "listed",
         ];
         group.marks.extend(marks.into_iter().filter(|mark| phrase.has(mark)));
         self.quantify(&mut group, phrase)?;

@@ -224,7 +224,7 @@ impl World<'_> {
                 let mut pattern = any_of(action);
                 pattern.args[start] = Some((*from).clone());
                 pattern.args[end] = Some((*to).clone());
-                found.forbidden.extend(for_robots(pattern, robots));
+                found.forbidden.extend(for_robots(pattern, robots, self.vocabulary));
             }
         }
         Ok(Some(found).filter(|found| !found.forbidden.is_empty()))
@@ -318,7 +318,7 @@ impl World<'_> {
                 for object in objects.iter().filter(|object| self.vocabulary.fits(object, param)) {
                     let mut pattern = any_of(action);
                     pattern.args[at] = Some(object.clone());
-                    found.forbidden.extend(for_robots(pattern, robots));
+                    found.forbidden.extend(for_robots(pattern, robots, self.vocabulary));
                 }
             }
         }
@@ -402,7 +402,9 @@ impl World<'_> {
             if patterns.len() > MOST_GOALS {
                 return Err("it is about too many objects".into());
             }
-            found.forbidden.extend(patterns.into_iter().flat_map(|pattern| for_robots(pattern, robots)));
+            found.forbidden.extend(
+                patterns.into_iter().flat_map(|pattern| for_robots(pattern, robots, self.vocabulary)),
+            );
         }
         if found.forbidden.is_empty() { Err("no action has that name".into()) } else { Ok(found) }
     }

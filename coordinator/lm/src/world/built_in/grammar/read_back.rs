@@ -165,7 +165,7 @@ impl World<'_> {
         trees
     }
 
-    /// A goal's tree with the step's robots and deadline appended.
+    /// A goal's tree with the step's robots and times appended.
     fn with_terms(&self, tree: &[Rc<Node>], step: &Step) -> Tree {
         let moves_itself = matches!(&step.robots[..], [robot] if tree.iter().any(|it| it.key == self.name("arg", robot).key) && tree[0].key == leaf("verb", "send").key);
         let members = step.robots.iter().map(|robot| self.name("member", robot));
@@ -174,7 +174,11 @@ impl World<'_> {
             [] => None,
             _ => Some(branch("by", members.chain([Node::mark("some")]))),
         };
-        tree.iter().cloned().chain(robots).chain(step.deadline.map(|time| self.limit(time))).collect()
+        let earliest = step.earliest.map(|time| {
+            branch("someday", [Node::mark("timed")].into_iter().chain(self.limit(time).children.clone()))
+        });
+        let deadline = step.deadline.map(|time| self.limit(time));
+        tree.iter().cloned().chain(robots).chain(deadline).chain(earliest).collect()
     }
 
     /// A deadline in the largest unit of which it is a whole number above one, or else in seconds, or else as a bare time.
@@ -210,7 +214,11 @@ impl World<'_> {
                 Vec::from_iter(constants(&atom.args).into_iter().map(|it| self.names.sort(it))),
             )
         }));
-        let key = format!("{shape:?} {:?} {}", step.robots, step.deadline.is_some());
+        let key = format!(
+            "{shape:?} {:?} {:?}",
+            step.robots,
+            [step.deadline, step.earliest].map(|it| it.is_some())
+        );
         let known = chosen.get(&key).copied().filter(|at| *at < trees.len());
         let at = known.or_else(|| trees.iter().position(is_exact)).unwrap_or(trees.len() - 1);
         chosen.insert(key, at);

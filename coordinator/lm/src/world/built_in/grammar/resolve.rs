@@ -68,6 +68,15 @@ impl World<'_> {
 
     fn add(&self, act: &mut Act, role: &'static str, group: Group) -> Result<(), Unread> {
         match role {
+            // "Have ada erect it with bo"
+            "agent" | "by"
+                if self.vocabulary.has_jobs()
+                    && !group.is_described
+                    && act.agent.as_ref().is_some_and(|it| !it.is_described && !it.has("only")) =>
+            {
+                let partners = self.crew(group)?.objects;
+                act.agent.iter_mut().for_each(|agent| agent.objects.extend(partners.iter().cloned()));
+            }
             "agent" | "by" if act.agent.is_some() => return Err("it names robots twice".into()),
             "agent" | "by" => {
                 act.agent = Some(self.crew(group)?);
@@ -132,6 +141,7 @@ impl World<'_> {
         let previous = scope.previous.as_ref().ok_or(Unread::Context)?;
         if previous.is_negated && !["affirm", "again"].iter().any(|mark| fragment.has(mark))
             || previous.has("mention")
+            || previous.has("selected")
             || previous.has("tested") && !fragment.has("again")
         {
             return Err(Unread::Context);

@@ -302,6 +302,8 @@ impl<'a> Sentence<'a> {
             self.tokens[at..*end]
                 .iter()
                 .any(|word| ["finite", "harmless", "hazard"].iter().any(|it| word.is_a(it)))
+                || self.world.vocabulary.has_jobs()
+                    && self.tokens[at + 1..*end].iter().any(|word| word.is_a("telling") || word.is_past())
                 || self.tokens[*end..].iter().take(2).any(|next| next.text == "so")
         };
         ends.into_iter()
@@ -321,6 +323,10 @@ impl<'a> Sentence<'a> {
             "participle" => (is_past || word.is("put set run shut cut")) && world.is_verb(word),
             "noun" => !is_past && world.is_word(word),
             "word" => world.is_word(word),
+            "task" => !is_past && world.is_task(word),
+            "tasked" => is_past && world.is_task(word),
+            "plural" => word.is_plural(),
+            "ing" => word.text.ends_with("ing"),
             "sort" => world.is_sort(word),
             "comparative" => word.is_degree() && !word.text.ends_with("st"),
             "superlative" => word.is_degree() && word.text.ends_with("st"),
@@ -383,6 +389,9 @@ impl<'a> Sentence<'a> {
             "household" => {
                 Vec::from_iter(self.world.vocabulary.is_household().then(|| Edge::new(at, 0, Vec::new())))
             }
+            "listed" => {
+                Vec::from_iter(self.world.vocabulary.has_jobs().then(|| Edge::new(at, 0, Vec::new())))
+            }
             "told" => {
                 let end = self.pauses(at)[0];
                 let is_told =
@@ -391,6 +400,7 @@ impl<'a> Sentence<'a> {
             }
             _ if !self.is_one_of(terminal, at) => Vec::new(),
             "number" | "formula" | "ordinal" => one(terminal, Rc::default()),
+            "task" | "tasked" => one("word", Rc::default()),
             "verb" | "gerund" | "participle" | "noun" | "word" | "sort" | "comparative" | "superlative" => {
                 // In "supply 3" and "the ripe beds" the word is rather a noun for objects.
                 let names = &self.world.names;

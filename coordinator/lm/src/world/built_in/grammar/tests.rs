@@ -58,7 +58,7 @@ impl Input for Unrated<'_> {
     }
 
     fn terminal(&self, name: &'static str, at: usize) -> Vec<Edge> {
-        if name == "household" && self.1 {
+        if name == "household" && self.1 || name == "listed" {
             vec![Edge::new(at, 0, Vec::new())]
         } else {
             self.0.terminal(name, at)

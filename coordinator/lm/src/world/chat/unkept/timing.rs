@@ -7,6 +7,7 @@ use lamma_pddl::ast::Condition;
 use super::Check;
 use crate::text::quotations;
 use crate::world::Step;
+use crate::world::built_in::grammar::times::earliest_times;
 use crate::world::chat::cues;
 use crate::world::chat::verbs::is_said;
 use crate::world::chat::wording::objects;
@@ -81,8 +82,14 @@ impl<'a> Check<'a> {
                 || steps.iter().enumerate().any(is_meant)
                 || !free.is_empty() && !self.tells_apart(time, &due, &free)
         };
+        let starts = earliest_times(request);
         let lost = cues::times(request)
             .into_iter()
+            .filter(|time| {
+                !starts
+                    .iter()
+                    .any(|start| start.bytes.contains(&time.bytes.start) && start.is_kept(self.meaning))
+            })
             .find(is_lost)
             .filter(|_| self.meaning.extent == Extent::default() && !self.has_no_work());
         Some(&self.text[lost?.bytes])

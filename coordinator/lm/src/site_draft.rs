@@ -1,0 +1,127 @@
+//! Has a chat model turn a description in English into a site file.
+
+use std::collections::BTreeSet;
+use std::fmt::Write;
+
+use lamma_chat::json::json_part;
+use lamma_chat::repair::wrong_format;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use toml::de::{DeTable, DeValue};
+
+use crate::prompting::schema::object;
+use crate::world::words::words;
+
+/// The comment on a line with a number that the description does not give.
+pub const INVENTED: &str = "# invented";
+
+/// A number of the description may have been converted from minutes, hours or kilometres, or from a rate.
+const CONVERSIONS: [f64; 6] = [1.0, 60.0, 3600.0, 1000.0, 1.0 / 3.6, 1.0 / 60.0];
+
+const TASK: &str = r#"Turn a description of a site into a site file in TOML. Answer with JSON: {"site": TEXT OF THE FILE, "left_out": [RULE, …]}
+
+- Keep every place, robot, job and rule of the description, and add none.
+- Write all tables into this one file. Never name another file.
+- Where the format needs a number that the description does not give, choose a plausible one, and end that line with the comment `# invented`.
+- List under "left_out", in the description's own words, each rule that the file does not enforce exactly. If you use a workaround, say so there too.
+
+This is the format."#;
+
+/// What a model is asked to draft.
+pub struct SiteRequest<'a> {
+    /// The manual of the format.
+    pub format: &'a str,
+    /// The user's words.
+    pub description: &'a str,
+    /// Says what is wrong with a draft. That is sent back to the model.
+    pub check: &'a dyn Fn(&SiteDraft) -> Result<(), String>,
+}
+
+/// A site file for the user to review. It names no other file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SiteDraft {
+    /// The TOML, with the rules that are left out as comments at its end.
+    pub text: String,
+    /// The rules of the description that it does not express.
+    pub left_out: Vec<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Answer {
+    site: String,
+    #[serde(default)]
+    left_out: Vec<String>,
+}
+
+impl SiteRequest<'_> {
+    pub(crate) fn messages(&self) -> Vec<Value> {
+        vec![
+            json!({"role": "system", "content": format!("{TASK}\n\n{}", self.format)}),
+            json!({"role": "user", "content": self.description}),
+        ]
+    }
+
+    pub(crate) fn schema() -> Value {
+        object(
+            json!({"site": {"type": "string"}, "left_out": {"type": "array", "items": {"type": "string"}}}),
+        )
+    }
+
+    /// The draft in an answer, or what is wrong with it.
+    pub(crate) fn read(&self, text: &str) -> Result<SiteDraft, String> {
+        let body = json_part(text).ok_or("the answer contains no JSON object")?;
+        let answer: Answer = serde_json::from_str(body).map_err(wrong_format)?;
+        let table =
+            DeTable::parse(&answer.site).map_err(|error| format!("the site is not valid TOML: {error}"))?;
+        let mut offsets = Vec::new();
+        let said = Vec::from_iter(words(self.description).iter().filter_map(|word| word.value()));
+        for (key, value) in table.get_ref() {
+            // A text in the place of a table is the name of a CSV file.
+            if !matches!(value.get_ref(), DeValue::Table(_) | DeValue::Array(_)) {
+                return Err(format!(
+                    "`{}` must be a table or a list: write everything into this file",
+                    key.get_ref()
+                ));
+            }
+            find_unsaid(value, &said, &mut offsets);
+        }
+        let lines = BTreeSet::from_iter(offsets.iter().map(|&at| answer.site[..at].matches('\n').count()));
+        let mut text = String::new();
+        for (number, line) in answer.site.lines().enumerate() {
+            let is_unmarked = lines.contains(&number) && !line.contains(INVENTED);
+            let _ =
+                writeln!(text, "{line}{}", if is_unmarked { format!("  {INVENTED}") } else { String::new() });
+        }
+        let left_out = Vec::from_iter(answer.left_out.iter().map(|rule| rule.replace(char::is_control, " ")));
+        if !left_out.is_empty() {
+            let _ = writeln!(
+                text,
+                "\n# This file does not express these rules:\n# - {}",
+                left_out.join("\n# - ")
+            );
+        }
+        let draft = SiteDraft { text, left_out };
+        (self.check)(&draft).map(|()| draft)
+    }
+}
+
+/// Adds the offsets of the numbers that follow from none that was said. A model does not mark all that it makes up.
+fn find_unsaid(value: &toml::Spanned<DeValue<'_>>, said: &[f64], offsets: &mut Vec<usize>) {
+    let number: Option<f64> = match value.get_ref() {
+        DeValue::Table(table) => return table.values().for_each(|it| find_unsaid(it, said, offsets)),
+        DeValue::Array(items) => return items.iter().for_each(|it| find_unsaid(it, said, offsets)),
+        DeValue::Integer(number) => number.as_str().parse().ok(),
+        DeValue::Float(number) => number.as_str().parse().ok(),
+        // A duration with its unit.
+        DeValue::String(text) if !text.contains('\n') => {
+            text.split_once(' ').and_then(|(it, _)| it.parse().ok())
+        }
+        _ => None,
+    };
+    let follows = |number: f64| {
+        let mut converted = said.iter().flat_map(|said| CONVERSIONS.map(|factor| said.abs() * factor));
+        number == 0.0 || converted.any(|it| (it - number.abs()).abs() <= 0.01 * it)
+    };
+    offsets.extend(number.filter(|&it| !follows(it)).map(|_| value.span().start));
+}
