@@ -54,6 +54,8 @@ pub(crate) struct Fleet {
     pub epoch: Epoch,
     /// The members that the request for `epoch` named as lost.
     pub granted_lost: Vec<AgentId>,
+    /// The last robot is lost, and the outcome waits for the names of the facts in the newest frame.
+    pub awaits_last_state: bool,
     /// The requested epoch opens without waiting for running steps, as every epoch of a standing team does.
     pub carries_over: bool,
     /// The open steps that are in a run's history already.
@@ -94,6 +96,7 @@ impl Fleet {
             followed: None,
             epoch: Epoch(0),
             granted_lost: Vec::new(),
+            awaits_last_state: false,
             carries_over: false,
             carried_over: BTreeSet::new(),
             tempo: Tempo::default(),

@@ -81,6 +81,8 @@ pub(super) fn meaning_of(mission: &MissionSpec) -> Meaning {
         step.lasting = subgoal.lasting;
         step.robots = subgoal.meant_for.iter().map(Name::new).collect();
         step.deadline = deadlines.iter().find(|(_, goal)| *goal == subgoal.goal).map(|(time, _)| *time);
+        let mut earliest = mission.bans.iter().filter_map(Ban::earliest);
+        step.earliest = earliest.find(|(_, goal)| **goal == subgoal.goal).map(|(time, _)| time);
         meaning.steps.push(step);
     }
     meaning.invariants.extend(mission.bans.iter().filter_map(Ban::invariant).cloned());
@@ -119,7 +121,11 @@ fn understanding(meaning: Meaning) -> MissionSpec {
         .steps
         .iter()
         .filter_map(|step| Some(MissionConstraint::Within { time: step.deadline?, goal: step.goal.clone() }));
+    let earliest = meaning.steps.iter().filter_map(|step| {
+        Some(MissionConstraint::NotBefore { time: step.earliest?, goal: step.goal.clone() })
+    });
     let constraints = deadlines
+        .chain(earliest)
         .chain(meaning.invariants.iter().cloned().map(|condition| MissionConstraint::Always { condition }));
     let forbidden = meaning.forbidden.iter().map(|ban| Ban::matching(ban.action.as_str(), &ban.args));
     let bans = forbidden.chain(constraints.map(Ban::from)).collect();

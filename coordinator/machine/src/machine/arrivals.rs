@@ -37,28 +37,35 @@ impl Coordinator {
         self
     }
 
-    fn subgoals(&self) -> &[Subgoal] {
+    pub(crate) fn subgoals(&self) -> &[Subgoal] {
         self.mission.understanding.as_ref().map_or(&[], |mission| &mission.subgoals)
     }
 
     /// The time at which each fact of the goal arrives.
     pub(crate) fn arrival_times(&self) -> BTreeMap<String, f64> {
         let mut times = BTreeMap::new();
-        for (subgoal, time) in self.subgoals().iter().zip(&self.arrivals.times) {
+        for (number, subgoal) in self.subgoals().iter().enumerate().take(self.arrivals.times.len()) {
+            let time = self.arrival_time(number);
             times.extend(subgoal.goal.conjuncts().into_iter().map(|fact| (fact.to_string(), time.units())));
         }
         times
     }
 
-    /// Whether any sub-goal arrives after the start.
+    /// A hidden sub-goal arrives when it has been found too.
+    fn arrival_time(&self, subgoal: usize) -> Time {
+        self.arrivals.times[subgoal].max(self.mission.found.get(&subgoal).copied().unwrap_or_default())
+    }
+
+    /// Whether any sub-goal arrives after the start, or is hidden.
     pub(crate) fn has_arrivals(&self) -> bool {
-        self.arrivals.times.iter().any(|time| *time > Time::default())
+        !self.finders.is_empty() || self.arrivals.times.iter().any(|time| *time > Time::default())
     }
 
     /// Whether the team knows of a sub-goal by now.
     pub(crate) fn has_arrived(&self, subgoal: usize) -> bool {
         let time = self.arrivals.times.get(subgoal);
         time.is_none_or(|&time| time == Time::default() || Some(time) <= self.mission.arrived_by)
+            && !self.is_undiscovered(subgoal)
     }
 
     pub(crate) fn next_arrival(&self) -> Option<Time> {
@@ -70,22 +77,27 @@ impl Coordinator {
         self.next_arrival().is_some() && !self.has_method_failed()
     }
 
-    /// Whether the simulator has paused at the next arrival.
+    /// Whether the simulator has paused at the next arrival, or at the discovery of a job.
     pub(crate) fn is_arrival_due(&self) -> bool {
-        self.undecided_pause().is_some_and(|now| self.next_arrival().is_some_and(|time| time <= now))
+        let is_due =
+            |now| self.next_arrival().is_some_and(|time| time <= now) || !self.newly_found().is_empty();
+        self.undecided_pause().is_some_and(is_due)
     }
 
     /// Takes up the sub-goals that have arrived by the start of this epoch.
     pub(crate) fn admit_arrivals(&mut self) {
         let now = Time::from_units(self.fleet.view.time());
         let is_new = |&(time, _): &(Time, usize)| self.mission.arrived_by < Some(time) && time <= now;
-        for (time, subgoal) in
-            BTreeSet::from_iter(self.arrivals.times.iter().copied().zip(0..).filter(is_new))
-        {
-            self.mission.arrived_by = Some(time);
+        let due = BTreeSet::from_iter(self.arrivals.times.iter().copied().zip(0..).filter(is_new));
+        self.mission.arrived_by = due.last().map(|(time, _)| *time).or(self.mission.arrived_by);
+        let found = self.newly_found();
+        self.mission.found.extend(found.iter().map(|&subgoal| (subgoal, now)));
+        let new = due.into_iter().map(|(_, subgoal)| subgoal).chain(found).filter(|&it| self.has_arrived(it));
+        for (time, subgoal) in BTreeSet::from_iter(new.map(|subgoal| (self.arrival_time(subgoal), subgoal))) {
+            let verb = if self.mission.found.get(&subgoal) == Some(&time) { "is found" } else { "arrives" };
             let Subgoal { id, goal, .. } = &self.subgoals()[subgoal];
             let (time, goal) = (time.units(), goal.to_string());
-            let text = format!("{id} arrives at time {time}: {goal}");
+            let text = format!("{id} {verb} at time {time}: {goal}");
             self.write(Entry::Arrived { time, subtask: id.clone(), goal });
             self.event(EventKind::Note, text);
         }
@@ -96,9 +108,7 @@ impl Coordinator {
         let Arrivals { times, goals, .. } = &self.arrivals;
         let holds =
             |subgoal: usize| goals[subgoal].as_ref().is_some_and(|it| self.interpreter.holds(state, it));
-        (0..times.len())
-            .filter(|&subgoal| Some(times[subgoal]) <= self.mission.arrived_by && !holds(subgoal))
-            .collect()
+        (0..times.len()).filter(|&subgoal| self.has_arrived(subgoal) && !holds(subgoal)).collect()
     }
 
     /// Starts the auction of a request, with the open sub-goals as its own.
@@ -121,7 +131,7 @@ impl Coordinator {
             step.subgoals = step.subgoals.iter().filter_map(|it| auctioned.binary_search(it).ok()).collect();
         }
         let arrival =
-            |&subgoal: &usize| (self.subgoals()[subgoal].id.clone(), self.arrivals.times[subgoal].units());
+            |&subgoal: &usize| (self.subgoals()[subgoal].id.clone(), self.arrival_time(subgoal).units());
         request.arrived =
             auctioned.iter().filter(|&&it| it < self.arrivals.times.len()).map(arrival).collect();
         request.minimises_service = self.options.objective == Objective::Metric;

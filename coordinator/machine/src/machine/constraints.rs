@@ -5,6 +5,7 @@ use std::sync::Arc;
 use lamma_pddl::ast::{Condition, Metric};
 use lamma_pddl::{Formula, Name, Phase, TaskConstraints, parse_constraint};
 use lamma_planner::{Instance, Monitor, Monitors, Snapshot, WorldState};
+use lamma_planning::central::preferences::MOST_ROBOTS;
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::bans::preferences;
 use lamma_planning::plan::constraints::judge;
@@ -92,6 +93,10 @@ impl Coordinator {
 
     /// The preferences about the last state that are planned for, with their prices.
     fn optional_goals(&self) -> Vec<(Condition, f64)> {
+        // The central choice may rely on overlapping steps, which are tried only for required goals.
+        if self.timing.overlapping_steps && self.config.team.members.len() <= MOST_ROBOTS {
+            return Vec::new();
+        }
         let preferred = preferences(self.bans());
         let understanding = self.mission.understanding.as_ref();
         let Some(understanding) =
@@ -112,7 +117,7 @@ impl Coordinator {
 
     /// Whether the preferences are the rewards of jobs with durations, among which the scheduler chooses.
     pub(crate) fn has_timed_rewards(&self) -> bool {
-        !self.timing.is_empty() && self.constraints.has_only_rewards()
+        self.constraints.has_timed_rewards(&self.timing)
     }
 
     /// The facts that have rewards, if the mission is the problem's own goal.

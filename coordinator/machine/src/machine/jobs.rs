@@ -43,7 +43,7 @@ impl Coordinator {
         } else {
             "no plan was made"
         };
-        let mut rows = Vec::new();
+        let (mut rows, undiscovered) = (Vec::new(), self.undiscovered_jobs());
         for Job { goal, text, is_required, reward } in jobs {
             let (fact, key, is_done) = (only_fact(&goal), goal.to_string(), self.reaches(state, &goal));
             let last = fact.as_ref().filter(|_| is_done).and_then(|fact| steps.achieving.get(fact).copied());
@@ -55,7 +55,13 @@ impl Coordinator {
                 let member = members.get(&Name::new(name)).map(|&member| member.to_owned());
                 robots.extend(member.filter(|member| !robots.contains(member)));
             }
-            let not_done = if is_required { JobState::Missed } else { JobState::Skipped };
+            let (not_done, reason) = match undiscovered.get(&key) {
+                Some(finder) => (JobState::Undiscovered, format!("{} was not done", index.name(finder))),
+                None => (
+                    if is_required { JobState::Missed } else { JobState::Skipped },
+                    reasons.get(&key).map_or(unexplained, |why| why.as_str()).to_owned(),
+                ),
+            };
             rows.push(JobResult {
                 name: fact.as_ref().map_or(text, |fact| index.name(fact)),
                 state: if is_done { JobState::Done } else { not_done },
@@ -65,8 +71,7 @@ impl Coordinator {
                 arrived: arrivals.get(&key).copied().unwrap_or(0.0),
                 deadline: fact.and_then(|fact| Some(index.deadline(&fact, state, 0.0)?.time)),
                 reward,
-                reason: (!is_done)
-                    .then(|| reasons.get(&key).map_or(unexplained, |why| why.as_str()).to_owned()),
+                reason: (!is_done).then_some(reason),
             });
         }
         rows

@@ -32,7 +32,12 @@ impl Coordinator {
 
     /// Somebody is gone: what was planned or allocated with it is void.
     pub(crate) fn after_loss(&mut self) {
-        if matches!(self.phase, Phase::Finished) || self.nobody_left() {
+        // The robot's last steps may have reached the goal.
+        self.fleet.awaits_last_state = matches!(self.phase, Phase::Executing(_))
+            && self.fleet.policy.gives_result
+            && self.fleet.roster.living_robots().next().is_none()
+            && !self.fleet.view.is_readable();
+        if matches!(self.phase, Phase::Finished) || self.fleet.awaits_last_state || self.nobody_left() {
             return;
         }
         // In a sequenced run, the epoch that is being granted takes up further losses when it opens.

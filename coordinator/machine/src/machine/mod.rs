@@ -14,8 +14,10 @@ mod deadline;
 mod delays;
 mod deviations;
 mod discoveries;
+mod drift;
 mod drive;
 mod final_places;
+mod found_by;
 mod given;
 mod jobs;
 mod loss;
@@ -43,7 +45,7 @@ use std::sync::{Arc, OnceLock};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
-use lamma_pddl::ast::Metric;
+use lamma_pddl::ast::{GroundAtom, Metric};
 use lamma_pddl::{Hidden, TaskConstraints, Timing};
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
@@ -68,6 +70,7 @@ use crate::machine::state::MissionState;
 use crate::machine::work::Done;
 
 pub use drive::map_job;
+pub use found_by::separate_hidden_jobs;
 use memory::Journalling;
 pub use options::{Objective, Options, PlanFile, Recovery, Tidy};
 use publish::Outbox;
@@ -118,6 +121,10 @@ pub struct Coordinator {
     /// By robot.
     final_places: BTreeMap<Name, Condition>,
     arrivals: arrivals::Arrivals,
+    /// By hidden sub-goal: the fact of the job that finds it.
+    finders: BTreeMap<usize, GroundAtom>,
+    /// Of the last plan that noise has made the coordinator look at.
+    stakes: Option<drift::Stakes>,
     care: conduct::Care,
     objects: objects::Objects,
     fleet: Fleet,
@@ -153,6 +160,8 @@ impl Coordinator {
             hidden: Arc::default(),
             final_places: BTreeMap::new(),
             arrivals: arrivals::Arrivals::default(),
+            finders: BTreeMap::new(),
+            stakes: None,
             care: conduct::Care::default(),
             objects: objects::Objects::default(),
             fleet: Fleet::new(members),
@@ -238,6 +247,9 @@ impl Coordinator {
 
     /// Takes every transition that what is known allows.
     pub(crate) fn advance(&mut self) {
+        if self.fleet.awaits_last_state {
+            self.after_loss();
+        }
         loop {
             let before = std::mem::discriminant(&self.phase);
             let epoch = self.fleet.epoch;

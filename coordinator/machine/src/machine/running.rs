@@ -170,7 +170,10 @@ impl Coordinator {
         self.mission.carried.steps.iter().map(running).collect()
     }
 
-    fn real_end(&self, CarriedStep { step, work }: &CarriedStep) -> Time {
+    pub(crate) fn real_end(&self, CarriedStep { step, work }: &CarriedStep) -> Time {
+        if let Some(ended) = self.ended_step(step.id()) {
+            return ended.end;
+        }
         let pace = Pace::of(&self.fleet.view.status().paces, step.agent, (step.epoch, step.step));
         if work.is_cut_short { step.end } else { step.start + Time::from_units(step.duration.units() * pace) }
     }

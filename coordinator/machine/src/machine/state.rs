@@ -110,6 +110,12 @@ pub(crate) struct MissionState {
     /// The time of the last sub-goal that has arrived.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub arrived_by: Option<Time>,
+    /// When each hidden sub-goal was discovered.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub found: BTreeMap<usize, Time>,
+    /// The sub-goals whose steps the next plan does not keep.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub reopened: BTreeSet<usize>,
     /// Sub-goals that have arrived and are reached, and are auctioned all the same, since a plan would have undone them.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub protected: BTreeSet<usize>,
@@ -198,6 +204,8 @@ impl MissionState {
             recoveries: Vec::new(),
             stopwatch: Stopwatch::default(),
             arrived_by: None,
+            found: BTreeMap::new(),
+            reopened: BTreeSet::new(),
             protected: BTreeSet::new(),
             carried: Carried::default(),
             reached_on_the_way: BTreeSet::new(),

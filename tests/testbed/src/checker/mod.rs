@@ -161,7 +161,7 @@ impl<'a> Checker<'a> {
             Given::Grant(epoch, lost) => {
                 self.must(*epoch > self.world.epoch, "EPOCH-RISES", || format!("{epoch:?} is opened again"));
                 self.opened += 1;
-                self.world.open(*epoch, lost)
+                self.world.open(*epoch, lost, arbiter)
             }
             Given::Other => Ok(()),
         });

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::WorldState;
 use lamma_planning::plan::team_plan::ground_act;
@@ -42,7 +43,7 @@ impl<'a> World<'a> {
     }
 
     /// An epoch is opened. Who is newly lost lets go of what it holds.
-    pub fn open(&mut self, epoch: Epoch, lost: &[AgentId]) -> Result<(), Wrong> {
+    pub fn open(&mut self, epoch: Epoch, lost: &[AgentId], arbiter: &Arbiter) -> Result<(), Wrong> {
         let before = std::mem::replace(&mut self.lost, lost.iter().copied().collect());
         for agent in self.lost.difference(&before) {
             let name = self.scenario.team.members[agent.index()].name.clone();
@@ -50,9 +51,24 @@ impl<'a> World<'a> {
                 .apply(&mut self.state, &GroundAct::new(self.scenario.on_lost.clone(), [name]))
                 .map_err(|e| ("PRE-HOLDS", e))?;
         }
+        for agent in Vec::from_iter(before.difference(&self.lost).copied()) {
+            self.put_back(agent, arbiter)?;
+        }
         self.epoch = epoch;
         self.progress.fill(StepIndex(0));
         Ok(())
+    }
+
+    /// A robot that was cleared away returns to a free cell, which the simulator chooses.
+    fn put_back(&mut self, agent: AgentId, arbiter: &Arbiter) -> Result<(), Wrong> {
+        let name = &self.scenario.team.members[agent.index()].name;
+        let is_its = |fact: &&GroundAtom| fact.predicate == "robot-at" && fact.args[0] == *name;
+        let Some(position) = arbiter.state().facts.iter().find(is_its) else { return Ok(()) };
+        let free = GroundAtom::new("free", [position.args[1].clone()]);
+        if self.state.facts.insert(position.clone()) && !self.state.facts.remove(&free) {
+            return Err(("ONE-PLACE", format!("{name} has returned to a cell that is taken")));
+        }
+        self.one_place()
     }
 
     /// A robot's next step is applied.

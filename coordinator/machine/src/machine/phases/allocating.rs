@@ -180,7 +180,10 @@ impl Coordinator {
                 self.unplanned(why)
             };
         }
-        let keeps_rewards = best.is_some() || self.has_timed_rewards() && self.may_wait_for_arrival();
+        // Giving the rewards up is for good, so it is no answer to a deferred job, or while jobs may still be found.
+        let is_interim = planned.as_ref().is_ok_and(|it| !it.withheld.is_empty() || !self.finders.is_empty());
+        let keeps_rewards =
+            best.is_some() || self.has_timed_rewards() && (is_interim || self.may_wait_for_arrival());
         if !is_enough && !keeps_rewards && self.plans_for_preferences() {
             self.event(
                 EventKind::Note,
@@ -220,6 +223,9 @@ impl Coordinator {
             Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
             Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => return self.unplanned(why),
         };
+        if let Some(question) = self.replaces_named_robot(&allocation) {
+            return self.finish(OutcomeKind::NeedsClarification, Some(question));
+        }
         if let Some(subtask) = self.unadvised(&allocation) {
             let was_asked = matches!(self.config.mission, Mission::Divide(None));
             if was_asked && self.options.is_model_alone {
@@ -287,6 +293,25 @@ impl Coordinator {
         let is_entangled = subgoals.any(|subgoal| !subgoal.after.is_empty())
             || self.plans_for_preferences() && !self.has_timed_rewards();
         planned.as_ref().map_or(true, |planned| is_entangled && !planned.left_out.is_empty())
+    }
+
+    /// The question about a first plan in which others do what a robot was named for. The user may have mistaken the
+    /// robot or the work. A benchmark has nobody to ask.
+    fn replaces_named_robot(&self, allocation: &Allocation) -> Option<String> {
+        let is_open = self.mission.first_plan.is_none()
+            && self.fleet.policy.plans_by_itself
+            && self.fleet.roster.lost().is_empty()
+            && self.config.score.is_none()
+            && !allocation.notes.is_empty();
+        let mut subgoals =
+            self.mission.understanding.as_ref().filter(|_| is_open)?.subgoals.iter().enumerate();
+        let (_, subgoal) =
+            subgoals.find(|(at, it)| !it.meant_for.is_empty() && !allocation.kept_to.contains_key(at))?;
+        Some(format!(
+            "I found no way for {} to do \"{}\", but other robots can. Name another robot, or none. What should be done?",
+            subgoal.meant_for.join(" or "),
+            subgoal.text
+        ))
     }
 
     /// A sub-task whose robots the auction has chosen in spite of `--allocator lm`. There is nothing to choose in a team of
@@ -420,6 +445,10 @@ impl Coordinator {
         // Other steps before the goal was known might have left it within reach.
         if kind == OutcomeKind::Infeasible && self.has_arrivals() {
             return self.finish(OutcomeKind::GaveUp, Some(format!("after all goals had arrived: {reason}")));
+        }
+        // With luck, steps that were shorter than planned might have kept a deadline.
+        if kind == OutcomeKind::Infeasible && self.options.has_noise && !self.timing.literals.is_empty() {
+            return self.finish(OutcomeKind::GaveUp, Some(format!("with the planned durations: {reason}")));
         }
         if kind != OutcomeKind::Infeasible || !self.reconsider(&reason) {
             self.finish(kind, Some(reason));

@@ -76,7 +76,16 @@ impl Coordinator {
         }
         details.reading = interpreted.chosen;
         details.read_back = None;
+        let has_executors = self.fleet.view.status().has_executors && !self.config.solve_only;
         match interpreted.understood {
+            // Only the problem's own timed literals hold a real robot back.
+            Understood::Yes(mission)
+                if has_executors && mission.bans.iter().any(|it| it.earliest().is_some()) =>
+            {
+                let question = "Executors cannot wait for an earliest time in an instruction. Put the time into the \
+                    world, or submit the work to a standing team with `--after`. What should be done now?";
+                self.finish(OutcomeKind::NeedsClarification, Some(question.to_owned()));
+            }
             Understood::Yes(understanding) => {
                 self.take_up(understanding, interpreted.read_back, &interpreted.implied_bans);
                 self.plan_understood();

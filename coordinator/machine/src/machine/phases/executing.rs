@@ -46,12 +46,19 @@ impl Coordinator {
             self.put_phase(Phase::Executing(following));
             return self.skip(skipped);
         }
+        self.put_phase(Phase::Executing(following));
+        // What is decided at a pause may depend on facts that the fact table does not name yet.
+        if self.undecided_pause().is_some() && !self.fleet.view.is_readable() {
+            return;
+        }
         if refusal.is_none() && (self.is_arrival_due() || self.are_deferred_jobs_due()) {
-            self.put_phase(Phase::Executing(following));
             return self.begin_epoch();
         }
+        let Phase::Executing(following) = self.take_phase() else { return };
         let broken = !done && self.is_broken(&following);
-        let held_up = if done || broken || refusal.is_some() { None } else { self.hold_up(&following) };
+        let goes_on = !done && !broken && refusal.is_none();
+        let held_up = if goes_on { self.hold_up(&following) } else { None };
+        let drift = if goes_on { self.drift(&following) } else { None };
         self.put_phase(Phase::Executing(following));
         if done {
             return self.executed();
@@ -64,6 +71,8 @@ impl Coordinator {
             self.replan("the world has changed and the plan no longer works");
         } else if let Some(why) = held_up {
             self.let_pass(why);
+        } else if let Some((why, reopened)) = drift {
+            self.replan_for_drift(&why, reopened);
         } else if !self.has_hidden_state() || self.fleet.disturbances == self.fleet.view.status().disturbances
         {
             self.go_on();
@@ -121,6 +130,10 @@ impl Coordinator {
     fn is_broken(&mut self, following: &Following) -> bool {
         let disturbances = self.fleet.view.status().disturbances;
         if disturbances == self.fleet.disturbances || self.fleet.view.epoch() != self.fleet.epoch {
+            return false;
+        }
+        // On the common clock, a discovery counts from the pause at the end of its step.
+        if self.has_hidden_state() && self.continuity().is_some() && self.undecided_pause().is_none() {
             return false;
         }
         let Some(mut state) = self.expected_state() else { return false };
@@ -198,7 +211,10 @@ impl Coordinator {
         }
         let has_waited =
             self.mission.carried.waits.as_ref().is_some_and(|(epoch, _)| *epoch == self.fleet.epoch);
-        if has_waited || self.mission.envelopes_epoch == Some(self.fleet.epoch) {
+        if has_waited
+            || self.mission.envelopes_epoch == Some(self.fleet.epoch)
+            || !self.newly_found().is_empty()
+        {
             return self.begin_epoch();
         }
         let has_acted = self.mission.carried.was_busy
