@@ -36,7 +36,7 @@ class JobResult:
 
     name: str
     state: str
-    """done, missed (required, but not done) or skipped (optional)."""
+    """done, missed (required, but not done), skipped (optional) or undiscovered."""
     robots: tuple[str, ...]
     start: float | None
     end: float | None

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import math
 import os
 import re
 import tempfile
@@ -13,11 +12,12 @@ from pathlib import Path
 from typing import Any
 
 from ._command import execute, failure
+from ._frames import is_frame, plain, write_frame
 from ._socket import LammaError
 
 PathLike = str | os.PathLike[str]
 World = PathLike | Mapping[str, Any]
-_TABLES = ("places", "kinds", "robots", "tools", "work", "jobs")
+_TABLES = ("places", "kinds", "robots", "tools", "work", "jobs", "distances")
 
 
 def is_scene(world: World) -> bool:
@@ -31,21 +31,18 @@ def is_site(world: World) -> bool:
 def write_world(site: World, folder: PathLike) -> Path:
     """Write the PDDL world of a site into a folder, and return the folder.
 
-    `site` is the path of a site file, or a dict with the same content. A dict's tables may be DataFrames that are
-    indexed by name. Files in the folder are replaced only if lamma generated them and nobody has edited them.
+    `site` is the path of a site file, or a dict with the same content. A dict's tables may be DataFrames, and its lists may be
+    Series. Files in the folder are replaced only if lamma generated them and nobody has edited them.
     """
     with tempfile.TemporaryDirectory(prefix="lamma-") as scratch:
         file = Path(scratch, "site.json") if isinstance(site, Mapping) else Path(site)
         if isinstance(site, Mapping):
-            tables = {key: _absolute(value) if key in _TABLES else value for key, value in site.items()}
-            file.write_text(json.dumps(_plain(tables), indent=1), encoding="utf-8")
+            _write_site(site, file)
         ended = execute(["new", f"--world={os.fspath(folder)}", f"--site={file}"])
     if ended.returncode != 0:
         error = failure(ended)
         if isinstance(site, Mapping):
-            # The lines of the temporary file mean nothing to the caller, and the message names the row.
-            message = re.sub(rf"^{re.escape(str(file))}: line \d+: | on line \d+(?! of|\d)", "", str(error))
-            raise LammaError(error.code, message)
+            raise LammaError(error.code, _without_files(str(error), scratch))
         raise error
     for line in ended.stdout.splitlines():
         if line.startswith("note: "):
@@ -53,28 +50,26 @@ def write_world(site: World, folder: PathLike) -> Path:
     return Path(folder)
 
 
-def _absolute(table: object) -> object:
-    """A dict names its CSV files from the working directory."""
-    return os.path.abspath(table) if isinstance(table, str | os.PathLike) else table
+def _write_site(site: Mapping[str, Any], file: Path) -> None:
+    """Write a dict as a site file, with its DataFrames as CSV files beside it."""
+    content = dict(site)
+    for key, table in site.items():
+        if key in _TABLES and is_frame(table):
+            write_frame(table, file.with_name(f"{key}.csv"), has_names=key != "distances")
+            content[key] = f"{key}.csv"
+        elif key in _TABLES and isinstance(table, str | os.PathLike):
+            # A dict names its CSV files from the working directory.
+            content[key] = os.path.abspath(table)
+    file.write_text(json.dumps(plain(content), indent=1), encoding="utf-8")
 
 
-def _plain(value: Any) -> Any:
-    """The value in JSON's types. pandas and NumPy are recognised by their methods, so neither is imported."""
-    if hasattr(value, "columns") and hasattr(value, "to_dict"):
-        value = (value.set_index("name") if "name" in value.columns else value).to_dict("index")
-    elif hasattr(value, "to_dict"):
-        value = value.to_dict()
-    elif hasattr(value, "tolist"):
-        value = value.tolist()
-    if isinstance(value, Mapping):
-        return {str(key): _plain(item) for key, item in value.items()}
-    if isinstance(value, set | frozenset):
-        return sorted(map(_plain, value), key=str)
-    if isinstance(value, list | tuple):
-        return [_plain(item) for item in value]
-    if isinstance(value, float) and not math.isfinite(value):
-        # An empty cell is NaN. lamma refuses an infinite number by name.
-        return None if math.isnan(value) else str(value)
-    if value is None or type(value).__name__ == "NAType":
-        return None
-    return value if isinstance(value, str | int | float) else str(value)
+def _without_files(message: str, folder: str) -> str:
+    """The lines of the temporary files mean nothing to the caller, and a message names its row if that has a name."""
+    file = re.escape(folder + os.sep) + r"(\w+)\.(?:json|csv)"
+    message = re.sub(rf" on line \d+(?: of {file}|(?! of|\d))", "", message)
+    located = re.match(rf"{file}: line (\d+): (\w+ `)?", message)
+    if not located:
+        return re.sub(rf"^{file}: ", "", message)
+    table, line, named = located.groups()
+    row = "" if named or table == "site" else f"{table}, row {int(line) - 1}: " if line != "1" else f"{table}: "
+    return row + (named or "") + message[located.end() :]

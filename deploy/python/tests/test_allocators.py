@@ -77,5 +77,5 @@ class Allocators(Experimenting):
         self.assertEqual([run["rule"] for run in rows("out/runs.csv")], ["a b", "2"])
 
     def test_the_shipped_studies_are_valid(self):
-        for name in ("arrivals", "auctions", "bidding-rules", "coordinator-outage", "failures", "timeouts"):
+        for name in ("arrivals", "auctions", "bidding-rules", "coordinator-outage", "failures", "rescue", "timeouts"):
             self.ok("study", STUDIES / f"{name}.toml", "--dry-run")

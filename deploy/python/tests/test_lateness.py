@@ -3,6 +3,7 @@
 import contextlib
 import json
 import threading
+import time
 
 import pytest
 from lamma import Executor, Team
@@ -96,6 +97,25 @@ def test_a_step_that_would_end_too_late_is_not_begun(tmp_path, fault):
     assert refused["kind"] == "refused"
     assert refused["reason"] == "too late: it would end at 220, after its deadline at 205"
     assert result["goal"]["missing"] == ["(treated victim1)"]
+
+
+def test_an_executor_is_not_asked_for_a_step_that_would_end_too_late(tmp_path):
+    executor, washed = Executor(), []
+    executor.action("drive")(lambda *_: time.sleep(5))
+    executor.action("wash")(lambda *args: washed.append(args))
+    # Driving is planned to take 0.1 s. After its 5 s the deadline is still ahead, but nearer than the washing takes.
+    site = {**GARAGE, "places": {"garage": [0, 0], "yard": [0.1, 0]}}
+    site["jobs"] = {"wash car1": {"at": "yard", "takes": 596, "deadline": 600}}
+    usual = "--run-dir", tmp_path / "run", "--format=json", f"--executor={serve(executor, tmp_path / 'robot.sock')}"
+    [job] = json.loads(lamma("run", "--world", generate(site, tmp_path), *usual).stdout)["jobs"]
+    assert (job["state"], washed) == ("missed", [])
+    assert "deadline of 600 s" in job["reason"]
+
+
+def test_an_exported_task_keeps_the_final_places(tmp_path):
+    run({**GARAGE, "robots": {"r1": {"kind": "washer", "at": "garage", "end": "shed"}}}, tmp_path)
+    assert lamma("export", tmp_path / "run", "--to=mapddl", "--out", tmp_path / "task").returncode == 0
+    assert "(robot-at r1 shed)" in (tmp_path / "task/problem.pddl").read_text().split(":goal")[1]
 
 
 def test_a_step_that_turns_out_too_slow_is_aborted_for_its_deadline(tmp_path):

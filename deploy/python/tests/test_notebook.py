@@ -96,6 +96,6 @@ def test_names_and_instructions_stay_text(tmp_path):
         "jobs": {"dig <b>hole</b>": {"at": hostile, "takes": 5}},
     }
     shown = in_browser(lamma.run(site, run_dir=tmp_path / "run").check()._repr_html_(), tmp_path)
-    assert (shown["chips"], shown["markup"]) == (["b-hole-b"], 0)
+    assert (shown["chips"], shown["markup"]) == (["<b>hole</b>"], 0)
     asked = lamma.run(site, f"Paint {hostile}", run_dir=tmp_path / "asked")
     assert (asked.outcome, in_browser(asked._repr_html_(), tmp_path)["markup"]) == ("needs_clarification", 0)

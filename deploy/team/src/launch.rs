@@ -21,6 +21,7 @@ use crate::inject::wake::Waking;
 use crate::record::ProcessRecord;
 use crate::record::{Chronicle, put_aside};
 use crate::run::account::Account;
+use crate::run::labels::WrittenNames;
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 use crate::team::host::Host;
@@ -92,6 +93,7 @@ pub fn launch(
     let (mut result, processes) = supervise_run(host, &spec, watcher, &chronicle)?;
     drop(waking);
     spec.source.unveil(&mut result)?;
+    WrittenNames::of(&spec.source).show_in(&mut result);
     let injected = injected(&spec, folder, &chronicle)?;
     Ok(Launched { result, processes, folder: folder.to_path_buf(), elapsed: start.elapsed(), injected })
 }

@@ -5,8 +5,9 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use lamma_domains::matthor::{RobotIds, TruthEntry, import};
-use lamma_domains::records::{decode, records};
+use lamma_domains::records::records;
 use lamma_domains::{generate, scene, tasks};
+use lamma_pddl::decode;
 use lamma_team::error::Failure;
 use serde::Serialize;
 

@@ -185,10 +185,9 @@ impl Expect {
 impl Campaign {
     /// The campaign in a file, and its faults with the lists expanded.
     pub fn load(path: &Path) -> Result<(Campaign, Vec<Vec<String>>), Failure> {
-        let text = std::fs::read_to_string(path).map_err(|e| Failure::unreadable(path, &e))?;
-        let text = text.trim_start_matches('\u{feff}');
+        let text = lamma_pddl::read_text(path).map_err(|e| Failure::unreadable(path, &e))?;
         let bad = |what: &dyn fmt::Display| Failure::bad_input(format!("{}: {what}", path.display()));
-        let mut campaign: Campaign = toml::from_str(text).map_err(|e| bad(&e.to_string().trim_end()))?;
+        let mut campaign: Campaign = toml::from_str(&text).map_err(|e| bad(&e.to_string().trim_end()))?;
         portable::point_to_copies(&mut campaign, path);
         // The parser gives no position for a value of an untagged enum, so the fault's text is searched for.
         let line = |fault: &str| 1 + text.find(fault).map_or(0, |at| text[..at].matches('\n').count());

@@ -6,13 +6,14 @@ use lamma_team::fault::Target;
 use lamma_team::fault::grammar::{Fault, Mishap};
 
 /// Whether the seed has a part in a fault whose robot and moment are settled: it draws the robots of a share, the
-/// faults at a rate, and what an unnamed disturbance does. The messages that a bad link hits do not count: they are
+/// faults at a rate, the noise, and what an unnamed disturbance does. The messages that a bad link hits do not count: they are
 /// repeated in no logical time, so all seeds would give the same plans.
 fn depends_on_seed(fault: &Fault) -> bool {
     match fault {
         Fault::World(_, _, Mishap::Any) => true,
         Fault::Slowdown(slow) => matches!(slow.target, Target::Share(share) if share > 0.0 && share < 1.0),
         Fault::Failures(failures) => failures.rate > 0.0,
+        Fault::Variation(variation) => variation.spread > 0.0,
         Fault::Outage(outage) => outage.is_drawn(),
         _ => false,
     }

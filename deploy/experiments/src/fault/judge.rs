@@ -192,7 +192,9 @@ impl Outlook {
         };
         let has_outages = spec.inject.iter().any(|fault| matches!(fault, Fault::Outage(_)))
             || spec.options.detection_delay > 0.0;
-        let slowed = has_outages || spec.inject.iter().any(|fault| matches!(fault, Fault::Slowdown(_)));
+        let is_noise = |fault: &Fault| matches!(fault, Fault::Variation(variation) if variation.spread > 0.0);
+        let slowed = has_outages
+            || spec.inject.iter().any(|fault| matches!(fault, Fault::Slowdown(_)) || is_noise(fault));
         // A step of the equipment may limit how long the robots can take.
         let has_deadlines = !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty())
             || has_outages && spec.source.names().into_iter().any(is_channel);
@@ -201,10 +203,17 @@ impl Outlook {
         let is_disabled_survivor = matches!(**world, World::Household(_))
             && absent_at_end(&reference.story.lines).iter().any(|it| !audit.after_faults.gone.contains(*it));
         let answer = match answer {
-            Answer::Possible(_) if has_deadlines && spec.options.arrivals.is_some() => Answer::Open(
-                "a plan was still available, but it may start work on goals before they \
+            Answer::Possible(_)
+                if has_deadlines && (spec.options.arrivals.is_some() || !spec.found_by()?.0.is_empty()) =>
+            {
+                Answer::Open(
+                    "a plan was still available, but it may start work on goals before they \
                     arrive"
-                    .into(),
+                        .into(),
+                )
+            }
+            Answer::Impossible(_) if has_deadlines && spec.inject.iter().any(is_noise) => Answer::Open(
+                "no plan was left with the planned durations, but steps may take less time".into(),
             ),
             Answer::Impossible(_) if is_disabled_survivor => {
                 Answer::Open("the run ended before a lost robot had returned".into())

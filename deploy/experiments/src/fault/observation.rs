@@ -169,8 +169,10 @@ fn reference(
         _ => None,
     });
     // Only a clean run shows which sub-goals come early by themselves, and what discoveries, events or arrivals cost.
-    let has_surprises =
-        !trial.spec.hidden()?.is_empty() || trial.spec.has_events() || trial.spec.options.arrivals.is_some();
+    let has_surprises = !trial.spec.hidden()?.is_empty()
+        || !trial.spec.found_by()?.0.is_empty()
+        || trial.spec.has_events()
+        || trial.spec.options.arrivals.is_some();
     // Nor does the first plan show whether a job was skipped because of the faults.
     let has_skipped = trial.result.jobs.iter().any(|job| job.state == JobState::Skipped);
     match first_plan.filter(|_| own.early.is_empty() && !has_surprises && !has_skipped) {
@@ -225,7 +227,10 @@ fn logical_spans(faults: &[Fault]) -> Option<Vec<(f64, Option<f64>)>> {
         let length = match fault {
             Fault::Slowdown(slow) => slow.length,
             Fault::Outage(Outage { onset: Onset::Time(_), length, .. }) => *length,
-            Fault::Outage(_) | Fault::Failures(_) | Fault::World(_, _, Mishap::Unable(_)) => None,
+            Fault::Outage(_)
+            | Fault::Failures(_)
+            | Fault::Variation(_)
+            | Fault::World(_, _, Mishap::Unable(_)) => None,
             _ => (!fault.loses_a_robot()).then_some(0.0),
         };
         fault.time().map(|start| (start, length.map(|length| start + length)))

@@ -104,7 +104,7 @@ fn length(fault: &Fault) -> Option<Duration> {
         }
         Fault::Process(_, Blow::Kill(length) | Blow::Pause(length), _) | Fault::Link(.., length) => *length,
         Fault::World(..) | Fault::Model(_) => Some(Duration::ZERO),
-        Fault::Outage(_) | Fault::Slowdown(_) | Fault::Failures(_) => None,
+        Fault::Outage(_) | Fault::Slowdown(_) | Fault::Failures(_) | Fault::Variation(_) => None,
     }
 }
 

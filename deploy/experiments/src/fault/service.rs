@@ -62,10 +62,23 @@ impl ServiceTimes {
         let arrivals = Arrivals::times(run.spec, goals.len())?;
         let since = BTreeMap::from_iter(done().map(|part| (part.condition.to_string(), part.since)));
         let (mut times, mut counted) = (Vec::new(), BTreeSet::new());
+        let found_by = run.spec.found_by()?.0;
+        let finders =
+            BTreeMap::from_iter(found_by.iter().map(|(job, finder)| (job.to_string(), finder.to_string())));
         for (index, goal) in goals.iter().enumerate().filter(|(_, goal)| goal.lasting) {
-            let facts = Vec::from_iter(goal.goal.conjuncts().into_iter().map(ToString::to_string));
-            let reached = facts.iter().filter_map(|fact| since.get(fact).copied()).reduce(f64::max);
             let arrival = arrivals.get(index).map_or(0.0, |time| time.units());
+            let mut facts = Vec::new();
+            for fact in goal.goal.conjuncts().into_iter().map(ToString::to_string) {
+                // A hidden job is a goal of its own, which arrives when it is found.
+                if let Some(finder) = finders.get(&fact) {
+                    let found = since.get(finder).map_or(arrival, |time| time.max(arrival));
+                    times.extend(since.get(&fact).map(|time| (time - found).max(0.0)));
+                    counted.insert(fact);
+                } else {
+                    facts.push(fact);
+                }
+            }
+            let reached = facts.iter().filter_map(|fact| since.get(fact).copied()).reduce(f64::max);
             times.extend(reached.map(|time| (time - arrival).max(0.0)));
             counted.extend(facts);
         }

@@ -157,7 +157,7 @@ pub struct NewArgs {
     /// Write an example world to this folder. You can then edit it and run it with --world.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["secure", "prompts", "agents"])]
     pub world: Option<PathBuf>,
-    /// Example to write: warehouse, hospital, assembly, traffic or solar [default: the example with the same name as
+    /// Example to write: warehouse, hospital, assembly, traffic, solar or rescue [default: the example with the same name as
     /// the folder, or warehouse].
     #[arg(long, value_name = "NAME", requires = "world")]
     pub example: Option<Example>,
@@ -166,6 +166,10 @@ pub struct NewArgs {
     #[arg(long, value_name = "FILE", requires = "world")]
     #[arg(conflicts_with_all = ["example", "map", "phrases", "robots", "goals", "seed"])]
     pub site: Option<PathBuf>,
+    /// Ask a chat model to turn the description in this text file into DIR/site.toml and its world, for you to review.
+    #[arg(long, value_name = "FILE", group = "drafting", requires = "world")]
+    #[arg(conflicts_with_all = ["example", "map", "site", "robots", "goals"])]
+    pub describe: Option<PathBuf>,
     /// Generate a delivery world from this map instead of an example. Supported formats: LIF (.json), openTCS model
     /// (.xml), Open-RMF building or nav graph (.yaml), Nav2 route graph (.geojson) and Moving AI grid (.map). A map can
     /// have up to 125,000 places.
@@ -187,19 +191,19 @@ pub struct NewArgs {
     pub fleet: Vec<String>,
     /// Ask a chat model to draft the [names] and [phrases] tables for an existing world, and print them. No files are
     /// written.
-    #[arg(long, requires = "world", conflicts_with_all = ["example", "map", "robots", "goals"])]
+    #[arg(long, group = "drafting", requires = "world", conflicts_with_all = ["example", "map", "robots", "goals"])]
     pub phrases: bool,
-    /// With --phrases: openai (any chat-completions server), record:FILE or replay:FILE.
-    #[arg(long, default_value = "openai", requires = "phrases")]
+    /// With --describe or --phrases: openai (any chat-completions server), record:FILE or replay:FILE.
+    #[arg(long, default_value = "openai", requires = "drafting")]
     pub lm: String,
-    /// With --phrases: base URL of the chat-completions endpoint [env: OPENAI_BASE_URL].
-    #[arg(long, requires = "phrases")]
+    /// With --describe or --phrases: base URL of the chat-completions endpoint [env: OPENAI_BASE_URL].
+    #[arg(long, requires = "drafting")]
     pub lm_url: Option<String>,
-    /// With --phrases: name of the chat model [env: LAMMA_LM_MODEL].
-    #[arg(long, requires = "phrases")]
+    /// With --describe or --phrases: name of the chat model [env: LAMMA_LM_MODEL].
+    #[arg(long, requires = "drafting")]
     pub lm_model: Option<String>,
-    /// With --phrases: JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
-    #[arg(long, value_name = "JSON", requires = "phrases")]
+    /// With --describe or --phrases: JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
+    #[arg(long, value_name = "JSON", requires = "drafting")]
     pub lm_extra: Option<lamma_lm::Extra>,
     /// Number of robots in the world [default: 4; for a site layout, the number of its vehicles, or else up to 4].
     #[arg(long, value_name = "N", requires = "world")]
@@ -233,17 +237,18 @@ pub enum Example {
     /// A world that is generated at any size.
     Sized(lamma_world::Shipped),
     /// A site file with its world.
-    Solar,
+    Site(lamma_site::SiteExample),
 }
 
 impl std::str::FromStr for Example {
     type Err = &'static str;
 
     fn from_str(name: &str) -> Result<Self, Self::Err> {
-        if name.eq_ignore_ascii_case("solar") {
-            return Ok(Example::Solar);
+        if let Some(site) = lamma_site::SiteExample::named(name) {
+            return Ok(Example::Site(site));
         }
-        let unknown = "no such example: the examples are warehouse, hospital, assembly, traffic and solar";
+        let unknown =
+            "no such example: the examples are warehouse, hospital, assembly, traffic, solar and rescue";
         name.parse().map(Example::Sized).map_err(|_| unknown)
     }
 }

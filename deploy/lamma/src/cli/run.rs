@@ -127,7 +127,7 @@ pub struct CommonArgs {
     /// Base URL of the chat-completions endpoint [env: OPENAI_BASE_URL].
     #[arg(long, value_parser = values::PublicUrl, help_heading = "Language model")]
     pub lm_url: Option<String>,
-    /// Name of the chat model [env: LAMMA_LM_MODEL].
+    /// Name of the chat model [env: LAMMA_LM_MODEL] [default: the server's only model].
     #[arg(long, help_heading = "Language model")]
     pub lm_model: Option<String>,
     /// Timeout of the chat model per instruction [default: half of --time-limit].

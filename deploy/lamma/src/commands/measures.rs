@@ -23,7 +23,9 @@ pub fn add_measures(
     json["measures"] = serde_json::to_value(measures).map_err(Failure::fault)?;
     let file = launched.folder.join("result.json");
     std::fs::write(&file, format!("{json:#}")).map_err(|e| Failure::io("write", &file, &e))?;
-    Ok(measures.and_then(|it| it.service_times()).filter(|_| spec.options.arrivals.is_some()))
+    let has_arrivals =
+        spec.options.arrivals.is_some() || launched.result.jobs.iter().any(|job| job.arrived > 0.0);
+    Ok(measures.and_then(|it| it.service_times()).filter(|_| has_arrivals))
 }
 
 /// `None` without a whole event log. The run's outcome stands even if its measures cannot be computed.

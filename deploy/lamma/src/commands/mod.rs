@@ -11,6 +11,7 @@ pub mod clean;
 pub mod client;
 pub mod codmap;
 pub mod compare;
+mod describe;
 pub mod doctor;
 pub mod explain;
 pub mod export;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use lamma_layout::{DEFAULT_ROBOTS, Options, import};
 use lamma_protocol::{counted, shell_word};
-use lamma_site::{Generated, generate, generate_solar_farm};
+use lamma_site::{Generated, generate};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_world::{Disconnected, Shipped};
@@ -16,6 +16,9 @@ use crate::out::say;
 pub fn new(args: &NewArgs) -> Result<u8, Failure> {
     if let Some(folder) = args.world.as_ref().filter(|_| args.phrases) {
         return super::phrases::draft(args, folder);
+    }
+    if let Some((file, folder)) = args.describe.as_ref().zip(args.world.as_ref()) {
+        return super::describe::draft(args, file, folder);
     }
     if let Some(folder) = &args.world {
         let (what, at) = (world(args, folder)?, shell_word(folder.display()));
@@ -54,13 +57,14 @@ fn example(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
     let has_size = args.robots.is_some() || args.goals.is_some();
     let named = folder.file_name().and_then(|name| name.to_str()?.parse().ok());
     let shipped = match (args.example, named) {
-        (Some(Example::Solar), _) if has_size => {
-            return Err(Failure::bad_input(
-                "the solar example has a fixed size: omit --robots and --goals, and edit its site.toml instead",
-            ));
+        (Some(Example::Site(site)), _) if has_size => {
+            return Err(Failure::bad_input(format!(
+                "the {} example has a fixed size: omit --robots and --goals, and edit its site.toml instead",
+                site.name
+            )));
         }
-        (Some(Example::Solar), _) | (None, Some(Example::Solar)) if !has_size => {
-            return Ok(format!("site.toml and {}", describe(&generate_solar_farm(folder)?)));
+        (Some(Example::Site(site)), _) | (None, Some(Example::Site(site))) if !has_size => {
+            return Ok(format!("site.toml and {}", describe(&site.generate(folder)?)));
         }
         (Some(Example::Sized(shipped)), _) | (None, Some(Example::Sized(shipped))) => shipped,
         _ => Shipped::Warehouse,

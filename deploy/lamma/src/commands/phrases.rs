@@ -16,17 +16,21 @@ use crate::out::say;
 
 const TIME: Duration = Duration::from_secs(300);
 
-/// Prints the two tables. The world's files stay as they are, because a wrong name makes instructions mean something else.
-pub fn draft(args: &NewArgs, folder: &Path) -> Result<u8, Failure> {
-    let vocabulary = vocabulary(&UserWorld::folder(folder)?.load()?)?;
-    let lm = LmSpec {
+/// The chat model that `lamma new` asks.
+pub(super) fn model_of(args: &NewArgs) -> LmSpec {
+    LmSpec {
         spec: args.lm.clone(),
         url: args.lm_url.clone(),
         model: args.lm_model.clone(),
         extra: args.lm_extra.clone(),
         ..LmSpec::default()
-    };
-    match language_model(&lm, args.seed)?.glossary(&vocabulary, TIME, &AtomicBool::new(false)) {
+    }
+}
+
+/// Prints the two tables. The world's files stay as they are, because a wrong name makes instructions mean something else.
+pub fn draft(args: &NewArgs, folder: &Path) -> Result<u8, Failure> {
+    let vocabulary = vocabulary(&UserWorld::folder(folder)?.load()?)?;
+    match language_model(&model_of(args), args.seed)?.glossary(&vocabulary, TIME, &AtomicBool::new(false)) {
         Ok(tables) => {
             say(tables.trim_end());
             eprintln!(

@@ -39,6 +39,7 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
             team
         }
         (None, Some(spec)) => {
+            spec.check_standing_jobs()?;
             spec.check_clock()?;
             check_vehicles(spec)?.iter().for_each(|note| eprintln!("note: {note}"));
             if let Some(note) = seating_advice(spec).filter(|_| common.bus == lamma_team::Transport::Iceoryx2)

@@ -7,14 +7,18 @@ use lamma_team::text::plain;
 use super::is_verbose;
 use super::listing::first;
 
-/// The totals, then the missed jobs and the skipped ones. Empty if the totals say no more than the outcome.
+/// The totals, then the jobs that were not done. Empty if the totals say no more than the outcome.
 pub(super) fn lines(result: &RunResult) -> Vec<String> {
     let totals = JobTotals::of(&result.jobs);
     if totals.reward.is_none() && totals.done == totals.total {
         return Vec::new();
     }
     let mut undone = Vec::new();
-    for (state, word) in [(JobState::Missed, "missed"), (JobState::Skipped, "skipped")] {
+    for (state, word) in [
+        (JobState::Missed, "missed"),
+        (JobState::Skipped, "skipped"),
+        (JobState::Undiscovered, "undiscovered"),
+    ] {
         for job in result.jobs.iter().filter(|job| job.state == state) {
             undone.push(plain(&match &job.reason {
                 Some(reason) if job.reason != result.reason => {

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use lamma_lm::{Abilities, Extra, Options, Schemas};
+use lamma_lm::{Abilities, Extra, Options, Profile, Schemas, Trial};
 use lamma_team::permissions::Permissions;
 use lamma_team::text::plain;
 
 use super::check::{Check, Status};
 
-/// Looks at the endpoint, and asks a question of the model that is named, or of its only one.
+/// Looks at the endpoint, and tries the model that is named, or its only one.
 pub fn examine(url: &str, model: Option<String>, extra: Option<Extra>, patience: Duration) -> Vec<Check> {
     let mut options = Options { extra, ..options_for(Some(url.to_owned()), model) };
     let (mut listed, mut models) = listed(&options);
@@ -28,7 +28,47 @@ pub fn examine(url: &str, model: Option<String>, extra: Option<Extra>, patience:
         Err(error) => Check::ok(NAME, plain(&format!("{name} does not answer")))
             .needs(Status::Problem, plain(&error.to_string())),
     };
-    vec![listed, answers]
+    if answers.status == Status::Problem {
+        return vec![listed, answers];
+    }
+    vec![listed, answers, readings(&options, patience)]
+}
+
+/// Tries the model on labelled sentences, and says which profile and time limit suit it.
+fn readings(options: &Options, patience: Duration) -> Check {
+    const NAME: &str = "its readings";
+    /// The default of `--time-limit`, in seconds.
+    const DEFAULT_LIMIT: u64 = 120;
+    /// A model gets half of the limit, and a real world has a longer prompt, and answers that are sent back.
+    const MARGIN: u64 = 8;
+    /// A sentence has a prompt of some thousand tokens, which takes a CPU minutes.
+    const LONGER: u32 = 10;
+    let trials = match lamma_lm::trials(options, patience.saturating_mul(LONGER)) {
+        Ok(trials) => trials,
+        Err(error) => {
+            return Check::ok(NAME, "were not completed").needs(Status::Warning, plain(&error.to_string()));
+        }
+    };
+    let name = |trial: &Trial| if trial.profile == Profile::Large { "large" } else { "small" };
+    let score =
+        |trial: &Trial| format!("{} of {} right in the profile {}", trial.right, trial.tried, name(trial));
+    let Some(last) = trials.last() else { return Check::ok(NAME, "were not tried") };
+    let limit = (MARGIN * last.slowest.as_secs()).next_multiple_of(60).max(DEFAULT_LIMIT);
+    let found = format!(
+        "{}, in up to {:.1} s each; use LAMMA_LM_PROFILE={} and --time-limit {limit}",
+        Vec::from_iter(trials.iter().map(score)).join(", and "),
+        last.slowest.as_secs_f64(),
+        name(last)
+    );
+    let check = Check::ok(NAME, found);
+    if last.right + 1 < last.tried {
+        check.needs(
+            Status::Warning,
+            "this model misreads plain sentences: use a larger one, or pass --confirm",
+        )
+    } else {
+        check
+    }
 }
 
 /// Before a suite: says what is wrong with the endpoint, at no cost of tokens. The suite goes on, since a server may still be

@@ -157,7 +157,8 @@ fn the_doctor_says_what_an_endpoint_can_do() {
         (endpoint(|_, _| response("404 X", &json!({}))), "problem", "tiny does not answer"),
     ] {
         let (_, result) = json(&output(&folder, &["doctor", "--lm", &url, "--format", "json"]));
-        let check = result["checks"].as_array().unwrap().last().unwrap();
+        let check =
+            result["checks"].as_array().unwrap().iter().find(|it| it["name"] == "its answers").unwrap();
         assert!(check["status"] == status && check["found"].as_str().unwrap().contains(found), "{check}");
     }
 }

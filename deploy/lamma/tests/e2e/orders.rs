@@ -68,10 +68,11 @@ fn who_is_named_for_something_does_it() {
 
 #[test]
 #[ignore = "long"]
-fn where_others_do_it_the_run_says_why() {
+fn a_named_robot_that_cannot_do_it_leads_to_a_question() {
     let folder = Folder::new("not-named");
-    let result = run(&folder, "robot24, put the apple in the fridge", "robot1,robot24");
-    assert!(notes(&result).contains("who cannot do PutObject"), "{}", notes(&result));
+    let args = run_args("robot24, put the apple in the fridge", "robot1,robot24", &["--bus", "inproc"]);
+    let (code, result) = json(&output(&folder, &args));
+    assert!(code == 12 && result["reason"].as_str().unwrap().contains("no way for robot24"), "{result:#}");
 }
 
 #[test]

@@ -254,6 +254,7 @@ fn only_preferences_that_fit_are_kept() {
     says("skipped: wash b");
     allow_overlaps(&folder);
     says("preference pb, kept");
+    says("2 of 2 jobs, reward 1 of 1");
 }
 
 #[test]

@@ -75,6 +75,12 @@ pub fn task(
         goal =
             both(&stored::without_monitor_facts(&mission.goal.joint(), &domain), &Condition::And(milestones));
     }
+    if let Some(world) = spec.source.user_world()?.filter(|world| !world.final_places.0.is_empty()) {
+        let mut ending = MissionSpec::of_goal(&goal);
+        ending.end_at(&world.final_places.0, &domain);
+        let places = ending.subgoals.into_iter().filter(|subgoal| subgoal.final_place_of().is_some());
+        goal = both(&goal, &Condition::And(places.map(|subgoal| subgoal.goal).collect()));
+    }
     if !constraints.is_empty() {
         require(&mut domain, ":constraints");
     }

@@ -19,11 +19,14 @@ pub(crate) mod steps;
 pub(crate) mod subjects;
 pub(crate) mod ways;
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use lamma_protocol::record::{Begin, RawLine};
 use lamma_team::error::Failure;
 use lamma_team::record::LogReader;
+use lamma_team::run::labels::WrittenNames;
+use lamma_team::run::spec::RunSpec;
 
 use self::analysis::{Analysis, Bottleneck};
 use self::missions::Missions;
@@ -36,6 +39,8 @@ pub struct Replay {
     log: LogReader,
     begin: Begin,
     pub(crate) run: Run,
+    /// How the user wrote the names that PDDL spells differently.
+    pub(crate) written: BTreeMap<String, String>,
 }
 
 impl Replay {
@@ -45,7 +50,9 @@ impl Replay {
         let run = Run::with_missions(Missions::archived(folder));
         let mut log = LogReader::open(folder).map_err(|e| Failure::unreadable(folder, &e))?;
         let lines = log.read_with_rotated().map_err(|e| Failure::unreadable(folder, &e))?;
-        let mut replay = Replay { folder: folder.into(), log, begin, run };
+        let written = RunSpec::read(folder).map(|spec| WrittenNames::of(&spec.source).in_sentences());
+        let mut replay =
+            Replay { folder: folder.into(), log, begin, run, written: written.unwrap_or_default() };
         replay.learn(lines);
         Ok(replay)
     }

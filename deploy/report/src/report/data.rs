@@ -90,6 +90,8 @@ pub(super) struct Data<'a> {
     changing_numbers: usize,
     analysis: Value,
     modules: Vec<ShownModule>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    written: &'a BTreeMap<String, String>,
 }
 
 impl Data<'_> {
@@ -126,6 +128,7 @@ impl Data<'_> {
             numbers,
             changing_numbers: changing().count(),
             analysis: findings(run, &analysis),
+            written: &replay.written,
             // A live page is sent anew several times a second, so it leaves out the modules' long texts.
             modules: if version.is_none() { modules::of_run(&replay.folder) } else { Vec::new() },
         }

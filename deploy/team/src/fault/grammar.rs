@@ -10,6 +10,7 @@ use super::outage::{Onset, Outage};
 use super::rate::FailureRate;
 use super::slowdown::Slowdown;
 use super::target::Target;
+use super::variation::Variation;
 
 /// A fault. It is stored as it is written.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -29,6 +30,8 @@ pub enum Fault {
     Slowdown(Slowdown),
     /// `fail` at a rate.
     Failures(FailureRate),
+    /// `vary`.
+    Variation(Variation),
 }
 
 /// When a fault of the world happens.
@@ -131,7 +134,7 @@ pub struct Phase(pub(super) &'static str);
 /// Their names, as a run prints them.
 pub(super) const PHASES: [&str; 6] =
     ["joining", "decomposing", "allocating", "planning", "combining", "executing"];
-pub(super) const KINDS: [&str; 13] = [
+pub(super) const KINDS: [&str; 14] = [
     "kill",
     "pause",
     "cut",
@@ -144,6 +147,7 @@ pub(super) const KINDS: [&str; 13] = [
     "disturb",
     "unable",
     "slow",
+    "vary",
     "lm",
 ];
 pub(super) const NONSENSE: [(&str, Nonsense); 3] =
@@ -165,7 +169,7 @@ impl Fault {
 
     /// Whether it lasts or recurs in logical time. All others strike once, and are numbered first.
     pub fn is_ongoing(&self) -> bool {
-        matches!(self, Fault::Outage(_) | Fault::Slowdown(_) | Fault::Failures(_))
+        matches!(self, Fault::Outage(_) | Fault::Slowdown(_) | Fault::Failures(_) | Fault::Variation(_))
     }
 
     /// Whether it removes a robot for good.
@@ -185,7 +189,9 @@ impl Fault {
             | Fault::Link(_, _, Point::Time(time), _)
             | Fault::Outage(Outage { onset: Onset::Time(time), .. })
             | Fault::Slowdown(Slowdown { from: time, .. }) => Some(*time),
-            Fault::Failures(_) | Fault::Outage(Outage { onset: Onset::Rate(_), .. }) => Some(0.0),
+            Fault::Failures(_)
+            | Fault::Variation(_)
+            | Fault::Outage(Outage { onset: Onset::Rate(_), .. }) => Some(0.0),
             _ => None,
         }
     }

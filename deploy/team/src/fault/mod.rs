@@ -10,12 +10,14 @@ mod robots;
 mod slowdown;
 pub mod sweep;
 mod target;
+mod variation;
 pub mod words;
 mod writing;
 
 pub use outage::{LONGEST_OUTAGE, Members, Onset, Outage};
 pub use rate::FailureRate;
-pub use reading::has_rate;
-pub use robots::{Kinds, RobotSource, Robots};
+pub use reading::hits_each_at_once;
+pub use robots::{Kinds, Resolver, RobotSource, Robots};
 pub use slowdown::Slowdown;
 pub use target::Target;
+pub use variation::Variation;

@@ -32,6 +32,11 @@ impl fmt::Display for FailureRate {
     }
 }
 
+/// Between 0 and 1, and neither of them.
+pub(crate) fn uniform(random: &mut Seed) -> f64 {
+    ((random.next_u64() >> 12) as f64 + 0.5) / (1u64 << 52) as f64
+}
+
 /// Events at independent times. They depend only on the rate and the seed.
 pub(crate) struct PoissonProcess {
     /// The time of the next event. At the rate 0 it is infinite.
@@ -49,10 +54,8 @@ impl PoissonProcess {
 
     /// Gives the next event's time, and draws the one after it.
     pub fn draw(&mut self) -> f64 {
-        // Neither 0 nor 1.
-        let uniform = ((self.random.next_u64() >> 12) as f64 + 0.5) / (1u64 << 52) as f64;
         let time = self.next;
-        self.next -= uniform.ln() / self.rate;
+        self.next -= uniform(&mut self.random).ln() / self.rate;
         time
     }
 }

@@ -13,6 +13,7 @@ use super::grammar::{
 use super::rate::FailureRate;
 use super::slowdown::Slowdown;
 use super::target::Target;
+use super::variation::{Variation, WIDEST};
 use super::words::{Word, Wrong, unknown, words};
 
 /// The longest time that anything may take: a day.
@@ -54,9 +55,10 @@ fn single(text: &str) -> Result<Vec<Word>, Wrong> {
     Ok(words)
 }
 
-/// Whether a fault is written with `at rate`. Its `each` then means all robots in one run.
-pub fn has_rate(text: &str) -> bool {
-    Vec::from_iter(text.split_whitespace()).windows(2).any(|pair| pair == ["at", "rate"])
+/// Whether the `each` of a fault means all robots in one run, as it does with `vary` and with `at rate`.
+pub fn hits_each_at_once(text: &str) -> bool {
+    let words = Vec::from_iter(text.split_whitespace());
+    words.first() == Some(&"vary") || words.windows(2).any(|pair| pair == ["at", "rate"])
 }
 
 /// The share of `kill 25% …`.
@@ -71,6 +73,9 @@ pub(super) fn parse(text: &str, words: &[Word]) -> Result<Fault, Wrong> {
     let mut reader = Reader { text, words, next: 0 };
     if let Some(cause) = outages::cause_of(words) {
         return reader.outage(cause).map(Fault::Outage);
+    }
+    if reader.took("vary") {
+        return reader.variation().map(Fault::Variation);
     }
     if words.iter().map(Word::text).skip(2).take(2).eq(["at", "rate"]) {
         return reader.failure_rate().map(Fault::Failures);
@@ -331,6 +336,28 @@ impl<'a> Reader<'a> {
         }
     }
 
+    fn variation(&mut self) -> Result<Variation, Wrong> {
+        const FORM: &str =
+            "write `vary each by 30%`, or name a robot, a kind or an action in place of `each`";
+        if matches!(self.peek(), None | Some("by")) {
+            return Err(self.here(format!("the target is missing: {FORM}")));
+        }
+        let target = if self.took("each") { Target::Share(1.0) } else { self.target()? };
+        self.expect("by", FORM)?;
+        let word = self.take("the spread, such as 30%,")?;
+        let spread = fraction(word).filter(|spread| (0.0..=WIDEST).contains(spread)).ok_or_else(|| {
+            let what = format!(
+                "`{word}` is not a valid spread: write the standard deviation as a share of the duration, from 0% to {}%",
+                100.0 * WIDEST
+            );
+            self.at(self.next - 1, what)
+        })?;
+        match self.peek() {
+            Some(word) => Err(self.here(format!("unexpected `{word}` in this fault: {FORM}"))),
+            None => Ok(Variation { target, spread: spread.abs() }),
+        }
+    }
+
     fn whom(&mut self) -> Result<Whom, Wrong> {
         Ok(match self.take("the target (a robot, `holder of OBJECT`, coordinator or simulator)")? {
             "coordinator" => Whom::Coordinator,
@@ -419,14 +446,9 @@ impl<'a> Reader<'a> {
         number.ok_or_else(|| self.at(self.next - 1, format!("`{word}` is not {what}")))
     }
 
-    /// `30%` or `0.3`.
     fn share(&mut self) -> Result<f64, Wrong> {
         let word = self.take("a probability, such as 30%")?;
-        let share = match word.strip_suffix('%') {
-            Some(percent) => percent.parse::<f64>().map(|p| p / 100.0),
-            None => word.parse(),
-        };
-        let share = share.ok().filter(|s| (0.0..=1.0).contains(s));
+        let share = fraction(word).filter(|s| (0.0..=1.0).contains(s));
         share
             .ok_or_else(|| self.at(self.next - 1, format!("`{word}` is not a probability: write 30% or 0.3")))
     }
@@ -436,6 +458,14 @@ impl<'a> Reader<'a> {
         duration(word).ok_or_else(|| {
             self.at(self.next - 1, format!("`{word}` is not a duration: write 20ms, 1.5s or 2min"))
         })
+    }
+}
+
+/// `30%` or `0.3`.
+fn fraction(word: &str) -> Option<f64> {
+    match word.strip_suffix('%') {
+        Some(percent) => percent.parse::<f64>().ok().map(|percent| percent / 100.0),
+        None => word.parse().ok(),
     }
 }
 
@@ -484,6 +514,8 @@ mod tests {
             "disturb robot2 before 3 move Apple_1 to DiningTable_1",
             "disturb robot2 before 3 close Fridge_1",
             "unable robot2 SliceObject before 1",
+            "vary each by 30%",
+            "vary drones by 12.5%",
             "lm timeout",
             "lm nonsense",
             "lm wrong-name",

@@ -8,12 +8,17 @@ use lamma_domains::nearest;
 /// Each kind in lower case, with its robots in roster order.
 pub type Kinds<'a> = BTreeMap<String, Vec<&'a str>>;
 
+/// Gives a fault PDDL names in place of those that the user wrote.
+pub type Resolver = Box<dyn Fn(&str) -> String>;
+
 /// What knows a team's robots.
 pub trait RobotSource {
     /// In roster order.
     fn names(&self) -> Vec<&str>;
     /// This may parse a world.
     fn kinds(&self) -> Kinds<'_>;
+    /// So may this.
+    fn resolver(&self) -> Resolver;
 }
 
 /// A team's robots with their kinds.
@@ -22,22 +27,32 @@ pub struct Robots<'a> {
     source: Option<&'a dyn RobotSource>,
     /// Read when a fault needs them, since that parses the world.
     kinds: OnceCell<Kinds<'a>>,
+    resolver: OnceCell<Resolver>,
 }
 
 impl<'a> Robots<'a> {
     /// The robots of a run.
     pub fn of(source: &'a dyn RobotSource) -> Self {
-        Robots { names: source.names(), source: Some(source), kinds: OnceCell::new() }
+        Robots {
+            names: source.names(),
+            source: Some(source),
+            kinds: OnceCell::new(),
+            resolver: OnceCell::new(),
+        }
     }
 
     /// Robots without kinds.
     pub fn named(names: &[&'a str]) -> Self {
-        Robots { names: names.to_vec(), source: None, kinds: OnceCell::new() }
+        Robots { names: names.to_vec(), source: None, kinds: OnceCell::new(), resolver: OnceCell::new() }
     }
 
     /// In roster order.
     pub fn names(&self) -> &[&'a str] {
         &self.names
+    }
+
+    pub(super) fn resolved(&self, fault: &str) -> String {
+        self.source.map_or_else(|| fault.to_owned(), |it| self.resolver.get_or_init(|| it.resolver())(fault))
     }
 
     /// The robots of the kind that a word is the plural of. A robot's own name comes first.

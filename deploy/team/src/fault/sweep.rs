@@ -6,7 +6,7 @@ use lamma_domains::seed::Seed;
 use serde::{Deserialize, Serialize};
 
 use super::grammar::{Fault, Point, Trigger};
-use super::reading::{has_rate, killed_share, parse};
+use super::reading::{hits_each_at_once, killed_share, parse};
 use super::robots::Robots;
 use super::target::Target;
 use super::words::{Word, Wrong, words};
@@ -24,7 +24,7 @@ const TEAM: &str = "the team";
 const RESERVED: [&str; 4] = ["each", "any", "every", "random"];
 
 /// The words that can follow a fault's target. Any other word after `any` or `each` is a kind.
-const CLAUSES: [&str; 7] = ["at", "before", "during", "after", "in", "for", "back"];
+const CLAUSES: [&str; 8] = ["at", "before", "during", "after", "in", "for", "back", "by"];
 
 /// How a task goes when nothing happens: what faults can be tied to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,6 +50,7 @@ impl Course {
         seed: u64,
         earlier: &[Fault],
     ) -> Result<Vec<Vec<Fault>>, Wrong> {
+        let text = &team.resolved(text);
         let taken: Vec<&str> = earlier.iter().filter_map(Fault::robot).collect();
         expand(text, self, team, seed, &taken)?
             .iter()
@@ -182,7 +183,7 @@ pub fn is_drawn(text: &str) -> bool {
     let hits_a_share = line.windows(2).any(|pair| {
         matches!(pair[0].text(), "slow" | "kill" | "pause" | "cut") && pair[1].text().ends_with('%')
     });
-    hits_a_share || has_rate(text) || line.iter().any(|word| matches!(word.text(), "any" | "random"))
+    hits_a_share || hits_each_at_once(text) || line.iter().any(|word| matches!(word.text(), "any" | "random"))
 }
 
 /// What the first open word of a line stands for; None if there is none.
@@ -220,12 +221,12 @@ fn widen(
         }
         lines
     };
-    if let Some((at, _)) = kind.filter(|(at, _)| line[at - 1].text() == "each" && has_rate(text)) {
+    if let Some((at, _)) = kind.filter(|(at, _)| line[at - 1].text() == "each" && hits_each_at_once(text)) {
         return Ok(Some(naming(at - 1, vec![team.plural_of(line[at].text())])));
     }
     // Who comes before when: the steps are theirs.
     if let Some(at) =
-        line.iter().position(|word| word.text() == "any" || word.text() == "each" && !has_rate(text))
+        line.iter().position(|word| word.text() == "any" || word.text() == "each" && !hits_each_at_once(text))
     {
         let steps_matter = line.iter().any(|word| matches!(word.text(), "every" | "random"));
         let time = line.windows(2).find(|pair| pair[0].text() == "time").map(|pair| pair[1].text());

@@ -103,6 +103,7 @@ impl fmt::Display for Fault {
             Fault::Outage(outage) => outage.fmt(f),
             Fault::Slowdown(slowdown) => slowdown.fmt(f),
             Fault::Failures(failures) => failures.fmt(f),
+            Fault::Variation(variation) => variation.fmt(f),
         }
     }
 }

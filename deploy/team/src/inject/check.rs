@@ -3,15 +3,16 @@
 use lamma_domains::nearest;
 use lamma_domains::robots::SKILLS;
 use lamma_planner::Interpreter;
+use lamma_structure::written;
 
 use super::clock::delays_step_kill;
 use super::stage::restarts;
-use super::{arrivals, disturbance};
+use super::{arrivals, disturbance, found_by};
 use crate::error::Failure;
 use crate::fault::bus_faults::misleading;
 use crate::fault::grammar::{Blow, Fault, Mishap, Point, Weather, Whom};
 use crate::fault::words::Wrong;
-use crate::fault::{LONGEST_OUTAGE, Robots};
+use crate::fault::{LONGEST_OUTAGE, Robots, Variation};
 use crate::run::given_plan;
 use crate::run::spec::RunSpec;
 use crate::run::world::{World, WorldSource};
@@ -27,6 +28,7 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
             "--events and --random-events only apply to household scenes: use --fault with `disturb` or `fail` instead",
         ));
     }
+    let has_hidden_jobs = found_by::check(spec, world)?;
     given_plan::of_run(spec)?;
     if let Some(warning) = spec.fault_bus.as_deref().and_then(|text| misleading(text, &spec.source.names())) {
         eprintln!("warning: {warning}");
@@ -43,10 +45,22 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         arrivals::of_run(spec, world)?;
         timed.get_or_insert(format!("--arrivals {text}"));
     }
+    if has_hidden_jobs {
+        timed.get_or_insert("found_by".into());
+    }
     for fault in ongoing {
         let text = fault.to_string();
         if let Some(name) = fault.robot().filter(|word| place.robots.of_plural(word).is_none()) {
             place.robot(&text, name).map_err(Failure::bad_input)?;
+        }
+        if let Fault::Variation(variation) = fault {
+            if !spec.executors.is_empty() {
+                return Err(Failure::bad_input(format!(
+                    "`{text}` only applies to simulated teams, since an executor's steps take their real time: remove \
+                     --executor or this fault"
+                )));
+            }
+            place.varied_action(&text, variation).map_err(Failure::bad_input)?;
         }
         if matches!(fault, Fault::Slowdown(_)) && !spec.executors.is_empty() {
             return Err(Failure::bad_input(format!(
@@ -60,7 +74,9 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         let stops_time =
             matches!(fault, Fault::Process(_, Blow::Pause(_), _) | Fault::Link(_, Weather::Cut, ..));
         if let Some(timed) = timed.as_ref().filter(|_| stops_time) {
-            let remedy = if spec.options.arrivals.is_some() {
+            let remedy = if has_hidden_jobs {
+                "give the outage in logical time, as in `at time 5 for 20`"
+            } else if spec.options.arrivals.is_some() {
                 "remove one of them, or give the outage in logical time, as in `at time 5 for 20`"
             } else {
                 "trigger that fault at a step instead, or give the outage in logical time, as in `at time 5 for 20`"
@@ -164,6 +180,23 @@ impl Place<'_> {
             return Ok(());
         }
         Err(at(text, name, self.robots.unknown(name, &self.team)))
+    }
+
+    fn varied_action(&self, text: &str, variation: &Variation) -> Result<(), Wrong> {
+        let Some(word) = variation.action(&self.robots) else { return Ok(()) };
+        let domain = match self.world {
+            World::Household(setup) => &setup.domain,
+            World::Team(task) => &task.domain,
+        };
+        let mut actions = Vec::from_iter(domain.actions.iter().map(|action| written(&action.name)));
+        if actions.iter().any(|action| action.eq_ignore_ascii_case(word)) {
+            return Ok(());
+        }
+        actions.sort_unstable();
+        actions.dedup();
+        let (unknown, hint) =
+            (self.robots.unknown(word, self.robots.names()), nearest::hint(word, actions.iter().copied()));
+        Err(at(text, word, format!("{unknown}. The actions that can vary are {}{hint}", actions.join(", "))))
     }
 
     fn thing(&self, text: &str, name: &str) -> Result<(), Wrong> {

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use lamma_planning::mission::method::Steps;
+
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Point, Trigger, Whom};
 use crate::manifest::is_standing;
@@ -20,7 +22,7 @@ pub(crate) struct Clock<'a> {
 /// How the simulator orders the steps of a run.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Sequencing {
-    /// As they are asked for.
+    /// As they are asked for: on the wall clock, or where nothing can depart from a validated plan and its times.
     None,
     /// By logical time. A new plan starts when all running steps have ended.
     Halting,
@@ -86,12 +88,20 @@ impl<'a> Clock<'a> {
         self.sequences_steps && is_at_step(self.spec, fault)
     }
 
-    /// Whether the run is sequenced for its faults, its arrivals, or the jobs that its allocator may defer.
+    /// Whether anything can happen that a plan does not foresee, so that the team needs the common logical clock.
     pub(crate) fn has_timed_events(&self) -> Result<bool, Failure> {
-        let may_defer = self.spec.options.coordinator.own_methods.allocator.is_some();
-        Ok(needs_logical_times(self.spec)
-            || self.sequences_steps
-            || may_defer && self.faults.is_empty() && self.is_simulated && self.spec.hidden()?.is_empty())
+        let spec = self.spec;
+        if needs_logical_times(spec) || self.sequences_steps {
+            return Ok(true);
+        }
+        if !self.is_simulated {
+            return Ok(false);
+        }
+        // The user's allocator may defer jobs, and a language model's steps may be refused.
+        let has_surprises = spec.options.coordinator.own_methods.allocator.is_some()
+            || spec.method.steps != Steps::Planned
+            || !spec.hidden()?.is_empty();
+        Ok(has_surprises && self.wall_clock_fault().is_none() || !spec.found_by()?.0.is_empty())
     }
 
     pub(crate) fn sequencing(&self) -> Result<Sequencing, Failure> {

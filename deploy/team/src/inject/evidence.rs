@@ -9,10 +9,11 @@ use serde::{Deserialize, Serialize};
 
 use super::clock::Clock;
 use super::disturbance::action_name;
+use super::noise::Scope;
 use super::run_log::RunLog;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Mishap, Moment, Point, Trigger};
-use crate::fault::{FailureRate, Onset, Outage, Robots, Slowdown};
+use crate::fault::{FailureRate, Onset, Outage, Robots, Slowdown, Variation};
 use crate::record::Chronicle;
 use crate::run::spec::RunSpec;
 
@@ -71,6 +72,7 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &RunLog) -
         match fault {
             Fault::Slowdown(slowdown) => return slowed(spec, story, slowdown),
             Fault::Failures(failures) => return failed(spec, story, &used, failures),
+            Fault::Variation(variation) => return varied(spec, story, variation),
             Fault::Outage(outage) => return silenced(story, id, outage),
             _ => {}
         }
@@ -219,6 +221,20 @@ fn slowed(spec: &RunSpec, story: &RunLog, slowdown: &Slowdown) -> Evidence {
         proof,
         ..Evidence::default()
     }
+}
+
+/// Noise is a sample like any other, and so has landed even if it has met no step.
+fn varied(spec: &RunSpec, story: &RunLog, variation: &Variation) -> Evidence {
+    let scope = Scope::of(spec, variation);
+    let robots = spec.agents().filter(|(agent, _)| scope.robots.contains(agent)).map(|(_, name)| name);
+    let (robots, mut steps) = (BTreeSet::from_iter(robots), 0);
+    for line in &story.lines {
+        let Entry::Applied(step) = &line.entry else { continue };
+        let mut named = std::iter::once(&step.robot).chain(&step.args);
+        steps += usize::from(scope.has_action(&step.action) || named.any(|it| robots.contains(it.as_str())));
+    }
+    let proof = format!("the duration was drawn for {}", lamma_protocol::counted(steps, "completed step"));
+    Evidence { fault: variation.to_string(), landed: true, proof, ..Evidence::default() }
 }
 
 /// When a mishap happened, and what the simulator says of it; or why it did not. A line is `used` for one fault only.

@@ -59,7 +59,7 @@ pub(crate) fn broken_model(spec: &RunSpec, folder: &Path) -> Result<Option<Box<d
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
     let mut offline = Offline::new().map_err(Failure::fault)?;
     if let Some(path) = &spec.lm.lexicon {
-        let text = std::fs::read_to_string(path).map_err(|e| Failure::unreadable(path, &e))?;
+        let text = lamma_pddl::read_text(path).map_err(|e| Failure::unreadable(path, &e))?;
         offline.extend(&path.display().to_string(), &text).map_err(Failure::bad_input)?;
     }
     let model = ChatModel::new(

@@ -6,15 +6,19 @@ use std::path::{Path, PathBuf};
 
 use lamma_bus::faulty::Board;
 use lamma_domains::seed::Seed;
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Domain, Effect, GroundAtom};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Input, Machine, Node, Output, Tick};
+use lamma_roles::Roles;
 use lamma_simulator::{
     Arbiter, Event, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger,
     TimedFaults, WorldConfig,
 };
+use lamma_structure::actions::effects;
 
 use super::clock::{Clock, Sequencing};
+use super::noise::{Draws, variations};
 use super::{arrivals, disturbance, schedule};
 use crate::error::Failure;
 use crate::fault::grammar::{Fault, Mishap, Moment, Point, Trigger, Whom};
@@ -77,6 +81,7 @@ pub(crate) fn configure(
                 }
                 rates += 1;
             }
+            Fault::Variation(_) => {}
             // A failure does not stop the clock, so the arbiter can bring it about by itself.
             _ if clock.strikes_at_step(fault) && !matches!(fault, Fault::World(_, _, Mishap::Fail)) => {
                 for trigger in triggers(spec, fault) {
@@ -98,10 +103,31 @@ pub(crate) fn configure(
     if spec.options.detection_delay > 0.0 && !spec.inject.is_empty() {
         timed.set_detection_delay(Time::from_units(spec.options.detection_delay));
     }
+    if let Some(draws) = Draws::of(spec, config)? {
+        // A constraint may be the reason for a step's planned time.
+        timed.set_noise(Box::new(draws), spec.source.has_at_most_rewards()?);
+    }
     for time in arrivals::of_run(spec, world)? {
         timed.add_arrival(time);
     }
     Ok(timed)
+}
+
+/// The actions after which the coordinator may want a new plan: those that can discover a job, and with noise all but moves.
+pub(crate) fn reviewed_actions(spec: &RunSpec, domain: &Domain) -> Result<BTreeSet<Name>, Failure> {
+    let finders = BTreeSet::from_iter(spec.found_by()?.0.into_values().map(|fact| fact.predicate));
+    let roles = variations(spec).next().map(|_| Roles::of(domain));
+    let mut reviewed = BTreeSet::new();
+    for action in &domain.actions {
+        let may_find =
+            |effect: &Effect| matches!(effect, Effect::Add(atom) if finders.contains(&atom.predicate));
+        if roles.as_ref().is_some_and(|roles| !roles.moves().contains(&action.name))
+            || effects(&action.effect).into_iter().any(may_find)
+        {
+            reviewed.insert(action.name.clone());
+        }
+    }
+    Ok(reviewed)
 }
 
 fn trigger(agent: AgentId, moment: Moment, step: u64) -> StepTrigger {

@@ -10,10 +10,7 @@ use lamma_planning::team::Team;
 
 use crate::error::Failure;
 use lamma_planning::central::constrained_task::{ConstrainedTask, WrittenTask};
-use lamma_planning::central::preferences::choose;
-
-/// The largest team whose preferences about the last state are chosen before it plans.
-const MOST_ROBOTS: usize = 3;
+use lamma_planning::central::preferences::{MOST_ROBOTS, choose};
 
 /// A problem's goal, and those of its preferences that are worth keeping.
 pub(crate) struct PreferredGoal {
@@ -86,10 +83,9 @@ pub(super) fn preferred_goal(
     let mut joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
     joint.robots = task.agents.iter().map(|agent| agent.name.clone()).collect();
     // The team's own search weighs preferences about the last state. Central searches do so better only for a few robots,
-    // and never for jobs with durations and rewards, unless steps may overlap, which the scheduler does not try.
+    // and never for jobs with durations and rewards.
     let are_goals = joint.preferences.iter().all(|preference| preference.formula.as_goal().is_some());
-    let is_scheduled = constraints.has_only_rewards() && !timing.is_empty() && !timing.overlapping_steps;
-    let kept = if is_scheduled || are_goals && task.agents.len() > MOST_ROBOTS {
+    let kept = if constraints.has_timed_rewards(timing) || are_goals && task.agents.len() > MOST_ROBOTS {
         joint.worthwhile()
     } else {
         chosen(&joint, time)
@@ -134,7 +130,7 @@ pub(super) fn in_words(
     let hard = constraints.formulas.iter().flat_map(Formula::hard);
     let mut lines = Vec::from_iter(hard.map(|formula| format!("constraint: {}", formula.in_words())));
     // The result lists the jobs that have rewards.
-    let are_listed = constraints.has_only_rewards() && !timing.is_empty() && !timing.overlapping_steps;
+    let are_listed = constraints.has_timed_rewards(timing);
     for preference in joint.preferences.into_iter().filter(|_| !are_listed) {
         let is_kept =
             kept.iter().any(|(name, formula)| *name == preference.name && *formula == preference.formula);

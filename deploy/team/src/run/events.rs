@@ -12,10 +12,11 @@ use std::fmt::Display;
 use std::path::Path;
 
 use lamma_domains::nearest;
-use lamma_domains::records::{decode, records};
+use lamma_domains::records::records;
 use lamma_domains::seed::Seed;
 use lamma_domains::spelling;
 use lamma_domains::world::WorldSetup;
+use lamma_pddl::decode;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::multi_agent::TeamTask;
 
+use super::labels::WrittenNames;
 use super::world::{World, WorldSource};
-use crate::fault::{Kinds, RobotSource};
+use crate::fault::{Kinds, Resolver, RobotSource};
 
 /// The only kind in a household.
 const HOUSEHOLD_KIND: &str = "robot";
@@ -22,6 +23,11 @@ impl RobotSource for WorldSource {
             _ if let Ok(World::Team(task)) = self.world(0) => kinds_in(&task, &self.robot_names()),
             _ => Kinds::new(),
         }
+    }
+
+    fn resolver(&self) -> Resolver {
+        let names = WrittenNames::of(self);
+        Box::new(move |fault| names.resolved_in_fault(fault))
     }
 }
 

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use lamma_domains::records::decode;
 use lamma_domains::recruit::{TeamFile, described, members, so_many, who};
 use lamma_domains::robots::{Member, Robot, find, team};
+use lamma_pddl::decode;
 
 use crate::error::Failure;
 

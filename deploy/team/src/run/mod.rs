@@ -9,6 +9,8 @@ pub mod faults;
 pub mod folder;
 pub mod given_plan;
 mod kinds;
+mod known_jobs;
+pub mod labels;
 mod last_world;
 pub mod members;
 pub mod output;

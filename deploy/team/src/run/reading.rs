@@ -6,20 +6,25 @@ use lamma_pddl::ast::Init;
 use lamma_pddl::parse_condition;
 use lamma_world::World;
 
-use super::user_world::vocabulary;
+use super::user_world::{vocabulary, words};
 use super::world::{Task, WorldSource};
 use crate::error::Failure;
 
 /// The world's words with its robots' actions and its initial numbers, for an instruction that is read at time 0.
 pub(crate) fn at_start(world: &World) -> Result<Vocabulary, Failure> {
+    Ok(with_start(vocabulary(world)?, world))
+}
+
+fn with_start(vocabulary: Vocabulary, world: &World) -> Vocabulary {
     let value = |item: &Init| {
         if let Init::Value(term, value) = item { Some((term.clone(), value.value())) } else { None }
     };
     let abilities = world.task.agents.iter().map(|agent| (agent.name.clone(), agent.actions.clone()));
-    Ok(vocabulary(world)?
+    vocabulary
         .with_abilities(abilities.collect())
         .with_values(world.task.init.iter().filter_map(value).collect())
-        .at_start(lamma_world::time_unit(&world.settings)))
+        .at_start(lamma_world::time_unit(&world.settings))
+        .with_clock(!world.timing.durative.is_empty())
 }
 
 /// The goal of `--goal` in English, in a world of the user's own.
@@ -28,5 +33,9 @@ pub(crate) fn read_back_of_goal(source: &WorldSource) -> Option<String> {
     let world = source.user_world().ok()??;
     let fact = |item: &Init| if let Init::Fact(fact) = item { Some(fact.clone()) } else { None };
     let facts = world.task.init.iter().filter_map(fact).collect();
-    Some(read_back(&Meaning::of_goal(&parse_condition(goal).ok()?), &at_start(&world).ok()?, &facts))
+    Some(read_back(
+        &Meaning::of_goal(&parse_condition(goal).ok()?),
+        &with_start(words(&world).ok()?, &world),
+        &facts,
+    ))
 }

@@ -10,6 +10,7 @@ use lamma_pddl::multi_agent::TeamTask;
 use lamma_world::{Sight, World, WorldError};
 use serde::{Deserialize, Serialize};
 
+use super::known_jobs::known_jobs;
 use super::last_world;
 use crate::error::{Failure, diagnostics};
 use crate::pddl_task::{domain_of_robots, warn_of_repairs};
@@ -102,8 +103,13 @@ pub(super) fn check_robot_names(task: &TeamTask, problem: &Path) -> Result<(), F
     )))
 }
 
-/// The words in which instructions for a world are read.
+/// The words in which instructions for a world are read, with its table of jobs.
 pub fn vocabulary(world: &World) -> Result<Vocabulary, Failure> {
+    Ok(words(world)?.with_jobs(known_jobs(world)))
+}
+
+/// The same without the jobs.
+pub(super) fn words(world: &World) -> Result<Vocabulary, Failure> {
     let domain = domain_of_robots(&world.task.domain, world.on_lost.as_ref());
     let robots = Vec::from_iter(world.task.agents.iter().map(|agent| agent.name.clone()));
     let vocabulary = Vocabulary::new(&domain, &world.task.objects, &robots)

@@ -25,8 +25,8 @@ use crate::run::world::WorldSource;
 use crate::team::integrity::{Integrity, JournalFile};
 
 /// The keys of `world.toml` that planning reads. Others may name objects that have been removed.
-const PLANNING_SETTINGS: [&str; 8] =
-    ["version", "agent_types", "on_lost", "phrases", "names", "time_unit", "on_request", "restore"];
+const PLANNING_SETTINGS: [&str; 9] =
+    ["version", "agent_types", "on_lost", "phrases", "names", "labels", "time_unit", "on_request", "restore"];
 
 /// What the journal leads to.
 struct Replayed {
@@ -214,11 +214,13 @@ fn restated(tracked: &Tracked) -> Option<Constraint> {
 }
 
 fn settings_text(stored: &[u8], gone: &BTreeSet<Name>) -> Result<String, Failure> {
-    let text = String::from_utf8_lossy(stored);
-    let mut settings: toml::Table = text.trim_start_matches('\u{feff}').parse().map_err(Failure::fault)?;
+    let text = Source::from_bytes("world.toml", stored).text;
+    let mut settings: toml::Table = text.parse().map_err(Failure::fault)?;
     settings.retain(|key, _| PLANNING_SETTINGS.contains(&key));
-    if let Some(toml::Value::Table(names)) = settings.get_mut("names") {
-        names.retain(|name, _| !gone.contains(&Name::new(name)));
+    for table in ["names", "labels"] {
+        if let Some(toml::Value::Table(names)) = settings.get_mut(table) {
+            names.retain(|name, _| !gone.contains(&Name::new(name)));
+        }
     }
     let names_gone =
         |text: &str| text.split(['(', ')', ' ', '\t', '\n']).any(|word| gone.contains(&Name::new(word)));

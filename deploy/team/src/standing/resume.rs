@@ -78,7 +78,9 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
         notes.extend(repair(folder, &spec, &losses)?);
     }
     notes.extend(adopt_world(team, spec, !losses.is_empty())?);
-    RunSpec::read(folder)?.check_clock()?;
+    let spec = RunSpec::read(folder)?;
+    spec.check_clock()?;
+    spec.check_standing_jobs()?;
     Ok(notes)
 }
 

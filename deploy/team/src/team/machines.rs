@@ -21,7 +21,7 @@ use lamma_machine::language::interpreted::Interpreted;
 use lamma_machine::language::known::known_facts;
 use lamma_machine::language::world::interpret;
 use lamma_machine::machine::work::{Done, Work};
-use lamma_machine::machine::{Coordinator, CoordinatorConfig, Objective};
+use lamma_machine::machine::{Coordinator, CoordinatorConfig, Objective, separate_hidden_jobs};
 use lamma_pddl::ast::{Domain, GroundAtom, Metric};
 use lamma_pddl::multi_agent::{Part, TeamTask};
 use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
@@ -44,6 +44,7 @@ use crate::fault::grammar::Fault;
 use crate::inject::arrivals::Arrivals;
 use crate::inject::clock::Clock;
 use crate::inject::model::broken_model;
+use crate::inject::noise;
 use crate::inject::sequencer::{self, Sequencer};
 use crate::own_methods::{allocator, with_own_planners};
 use crate::permissions::Permissions;
@@ -164,6 +165,7 @@ pub fn arbiter_parts(
     let timed = sequencer::configure(spec, &clock, world, &mut config)?;
 
     let options = with_wall_clock(world_options(spec, world, is_standing(folder))?, spec)?;
+    let options = options.with_reviewed_actions(sequencer::reviewed_actions(spec, &config.domain)?);
     let arbiter = match kept {
         Some(kept) => restored_arbiter(spec, folder, kept, config, options),
         None => Arbiter::with_options(config, options),
@@ -330,12 +332,14 @@ pub fn coordinator_parts(
     kept: Option<&Kept>,
     world: impl FnOnce() -> Result<Arc<World>, Failure>,
 ) -> Result<Parts<Coordinator, Work, Done>, Failure> {
-    let Briefing { team, mission, score, metric, household } = briefing(spec, world)?;
+    let Briefing { team, mut mission, score, metric, household } = briefing(spec, world)?;
     let given_plan = given_plan::of_run(spec)?;
-    let mut arrivals = Vec::new();
-    if let Mission::Divide(Some(given)) | Mission::Joint(given) = &mission {
+    let (mut arrivals, found_by) = (Vec::new(), spec.found_by()?.0);
+    if let Mission::Divide(Some(given)) | Mission::Joint(given) = &mut mission {
+        let times = Arrivals::times(spec, given.subgoals.len())?;
+        let sources = separate_hidden_jobs(given, &found_by);
+        arrivals.extend(sources.into_iter().filter_map(|source| times.get(source).copied()));
         write_mission(folder, given);
-        arrivals = Arrivals::times(spec, given.subgoals.len())?;
     }
     let choice_ms = spec.options.coordinator.choice_ms.filter(|_| !is_standing(folder)).unwrap_or(0);
     let config = CoordinatorConfig {
@@ -368,6 +372,7 @@ pub fn coordinator_parts(
     let mut options = spec.options.coordinator.clone();
     options.is_model_alone = spec.lm.alone && spec.lm.spec != "offline";
     options.is_sequenced = Clock::of(spec, folder)?.has_timed_events()?;
+    options.has_noise = noise::variations(spec).next().is_some();
     options.has_failure_rate = spec.inject.iter().any(|fault| matches!(fault, Fault::Failures(_)));
     let machine = machine
         .map_err(Failure::fault)?
@@ -376,7 +381,8 @@ pub fn coordinator_parts(
         .with_given_plan(given_plan);
     let machine = machine
         .with_allocator(allocator(&spec.options.coordinator.own_methods, spec.seed))
-        .with_arrivals(arrivals);
+        .with_arrivals(arrivals)
+        .with_found_by(&found_by);
     let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);
     let final_places = match &spec.options.coordinator.given_plan {
         // A standing team's robots wait there between missions.

@@ -108,7 +108,7 @@ pub fn read(folder: &Path, factored: bool, only: Option<&str>) -> Result<Set, Fa
 
 fn references(folder: &Path) -> Result<BTreeMap<String, Reference>, Failure> {
     let path = folder.join(REFERENCES);
-    let text = std::fs::read_to_string(&path).map_err(|e| Failure::unreadable(&path, &e))?;
+    let text = lamma_pddl::read_text(&path).map_err(|e| Failure::unreadable(&path, &e))?;
     let read: References =
         serde_json::from_str(&text).map_err(|e| Failure::bad_input(format!("{}: {e}", path.display())))?;
     Ok(read.problems)

@@ -20,6 +20,7 @@ const PACKAGE: &[(&str, &str)] = package![
     "_display.py",
     "_executor.py",
     "_fingerprint.py",
+    "_frames.py",
     "_http.py",
     "_ledger.py",
     "_progress.py",

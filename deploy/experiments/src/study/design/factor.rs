@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use lamma_domains::nearest;
 use lamma_team::error::Failure;
-use lamma_team::fault::has_rate;
+use lamma_team::fault::hits_each_at_once;
 use lamma_team::fault::sweep::{MOST_LINES, lists};
 use toml::Value;
 
@@ -177,7 +177,9 @@ impl Factor {
 fn fault_levels(value: &Value) -> Result<Vec<Vec<String>>, String> {
     let mut levels: Vec<Vec<String>> = vec![Vec::new()];
     for fault in items(value).iter().map(label).filter(|fault| !fault.trim().eq_ignore_ascii_case(NO_FAULT)) {
-        if !has_rate(&fault) && fault.split_whitespace().any(|word| word == "each" || word == "every") {
+        if !hits_each_at_once(&fault)
+            && fault.split_whitespace().any(|word| word == "each" || word == "every")
+        {
             return Err(format!(
                 "`{fault}` expands to many runs, but a level must be a single run: choose faults randomly \
                  with `any` and `random`"

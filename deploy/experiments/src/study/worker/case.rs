@@ -18,7 +18,7 @@ use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::Arrivals;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::run::world::World;
+use lamma_team::run::world::{World, WorldSource};
 use lamma_team::watch::Silent;
 use serde::{Deserialize, Serialize};
 
@@ -149,6 +149,9 @@ fn estimate(spec: &RunSpec) -> Result<(Option<Course>, bool), Failure> {
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
     let mut solve = RunSpec { id: "estimate".into(), solve_only: true, unrecorded: true, ..spec.clone() };
     solve.options.arrivals = None;
+    if let (WorldSource::Pddl(files), false) = (&mut solve.source, spec.found_by()?.0.is_empty()) {
+        files.world = files.world.take().map(|world| world.revealing(true));
+    }
     let launched =
         measured(solve, Arc::new(spec.world()?), Transport::Inproc, folder.path(), &mut Silent)?.launched?;
     let deviations = &launched.result.deviations;

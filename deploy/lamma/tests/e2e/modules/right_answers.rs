@@ -222,7 +222,7 @@ fn a_prompt_does_not_grow_with_the_waypoints() {
         let made =
             output(&folder, &["new", "--world", &world, "--map", &map, "--robots", "2", "--goals", "2"]);
         assert!(made.status.success(), "{made:?}");
-        prompt(&folder, &world, "Whichever robot is closest fetches tote 1")
+        prompt(&folder, &world, "Tote 1 goes to whatever lies farthest from it")
     });
     assert!(large.len() * 10 < small.len() * 11 && large.contains("Distance from tote1"), "{small}\n{large}");
 }

@@ -7,6 +7,14 @@ const SVG = 'http://www.w3.org/2000/svg';
 const visible = text => String(text ?? '').replace(/[\u0000-\u0008\u000b-\u001f\u007f]/g,
   c => c === '\u007f' ? '\u2421' : String.fromCharCode(0x2400 + c.charCodeAt(0)));
 
+/** How the user wrote the names that PDDL spells differently. */
+let writtenNames = new Map();
+/** A text with names as the user wrote them, except in facts and steps. */
+const asWritten = text => writtenNames.size === 0 ? text
+  : String(text).replace(/[\w-]*\([^()]*\)|[\w/-]+/g, word => writtenNames.get(word) ?? word);
+/** The elements whose text is code, or is the user's own. */
+const VERBATIM = new Set(['code', 'pre', 'mark']);
+
 function make(space, name, attributes, children) {
   const element = space ? document.createElementNS(space, name) : document.createElement(name);
   for (const [key, value] of Object.entries(attributes || {})) {
@@ -16,7 +24,7 @@ function make(space, name, attributes, children) {
   }
   for (const child of children.flat(9)) {
     if (child === undefined || child === null || child === false) continue;
-    element.append(child instanceof Node ? child : visible(child));
+    element.append(child instanceof Node ? child : visible(VERBATIM.has(name) ? child : asWritten(child)));
   }
   return element;
 }
@@ -81,7 +89,7 @@ const ruler = document.createElement('canvas').getContext('2d');
 /** In pixels, in the page's font. */
 function textWidth(text, size, weight = 400) {
   ruler.font = `${weight} ${size}px ${ruler.family ??= getComputedStyle(document.body).fontFamily}`;
-  return ruler.measureText(text).width;
+  return ruler.measureText(asWritten(text)).width;
 }
 
 const clamp = (value, low, high) => Math.max(low, Math.min(high, value));

@@ -259,7 +259,8 @@ const timedFact = (run, { fact, holds, time }) =>
 const hasClock = run => run.timed && run.unitSeconds;
 
 /** Drops the last words, and then letters, until the text fits. */
-function shorten(text, width, size, weight) {
+function shorten(name, width, size, weight) {
+  const text = asWritten(name);
   const share = width / textWidth(text, size, weight);
   if (share < 1 && text.includes(' ')) return shorten(text.slice(0, text.lastIndexOf(' ')), width, size, weight);
   return share >= 1 ? text : `${text.slice(0, Math.max(0, Math.floor(text.length * share) - 2))}…`;

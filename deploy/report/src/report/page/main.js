@@ -19,6 +19,7 @@ function runPage(page) {
   const beliefs = run => run.hidden.total > 0 && (views.beliefs ??= new BeliefsView(clock)).show(run);
   page.replaceChildren(headline, h('div', { class: 'overview' }, h('div', { class: 'side' }, urgent, course, past, analysis), mainColumn));
   return data => {
+    writtenNames = new Map(Object.entries(data.written || {}));
     const run = understand(data);
     tips = 0;
     clock.show(run);

@@ -48,7 +48,7 @@ class MapView {
     this.run = run;
     this.frame.classList.toggle('room', run.map.household);
     if (this.choice.length !== run.team.length + 1) {
-      this.choice.replaceChildren(h('option', { value: '' }, 'none'), ...run.robots.map(name => h('option', {}, name)));
+      this.choice.replaceChildren(h('option', { value: '' }, 'none'), ...run.robots.map(name => h('option', { value: name }, name)));
       this.choice.value = this.chosen || '';
     }
     const short = name => /\d$/.test(name) ? name.match(/\d+$/)[0].slice(-3) : name.slice(0, 2);

@@ -1,0 +1,73 @@
+"""Writes the values of a site that is given as a dict. pandas, polars and NumPy are recognised by their methods, so none is imported."""
+
+from __future__ import annotations
+
+import csv
+import math
+import re
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+# The keys whose value is a list, whatever the index of a Series says.
+_LISTS = ("lanes", "chargers", "skills", "after", "crew", "needs", "by", "also", "stations", "shift")
+
+
+def is_frame(value: object) -> bool:
+    return hasattr(value, "columns") and hasattr(value, "to_dict")
+
+
+def write_frame(frame: Any, file: Path, has_names: bool) -> None:
+    """Write a DataFrame as CSV, so that lamma reads both by the same rules. Without a column for them, the names are its index."""
+    header = ["" if re.fullmatch(r"Unnamed: \d+", str(column)) else str(column) for column in frame.columns]
+    if hasattr(frame, "iter_rows"):
+        rows = list(frame.iter_rows())
+    else:
+        keys = {heading.strip().lower() for heading in header}
+        is_numbered = frame.index.name is None and frame.index.dtype.kind in "iuf"
+        if has_names and "name" not in keys and not ("id" in keys and is_numbered):
+            header, rows = ["name", *header], list(frame.itertuples(name=None))
+        elif not has_names and all(frame.index.names):
+            header, rows = [*map(str, frame.index.names), *header], list(frame.reset_index().itertuples(index=False, name=None))
+        else:
+            rows = list(frame.itertuples(index=False, name=None))
+    # The byte-order mark overrules the site's `encoding`.
+    with file.open("w", encoding="utf-8-sig", newline="") as output:
+        csv.writer(output).writerows([header, *([_cell(plain(value)) for value in row] for row in rows)])
+
+
+def _cell(value: Any) -> str:
+    if isinstance(value, dict):
+        return ";".join(f"{key}={_cell(item)}" for key, item in value.items() if item is not None)
+    if isinstance(value, list):
+        return ";".join(map(_cell, value))
+    if isinstance(value, float):
+        # With three decimals, 1.125 could be read as 1125.
+        return re.sub(r"(\.\d{3})$", r"\g<1>0", repr(float(value))).removesuffix(".0")
+    return "" if value is None else str(value)
+
+
+def plain(value: Any, is_list: bool = False) -> Any:
+    """The value in JSON's types."""
+    if hasattr(value, "to_list") and not is_frame(value):
+        is_numbered = not hasattr(value, "to_dict") or list(value.index) == list(range(len(value)))
+        if is_list or is_numbered:
+            return [item for item in plain(value.to_list(), is_list) if item is not None]
+    if hasattr(value, "to_dict"):
+        value = value.to_dict("index") if is_frame(value) else value.to_dict()
+    elif hasattr(value, "tolist"):
+        value = value.tolist()
+    if isinstance(value, Mapping):
+        return {str(key): plain(item, key in _LISTS) for key, item in value.items()}
+    if isinstance(value, set | frozenset):
+        return sorted(map(plain, value), key=str)
+    if isinstance(value, list | tuple):
+        return [plain(item, is_list) for item in value]
+    if hasattr(value, "total_seconds"):
+        value = value.total_seconds()
+    if isinstance(value, float) and not math.isfinite(value):
+        # An empty cell is NaN. lamma refuses an infinite number by name.
+        return None if math.isnan(value) else str(value)
+    if value is None or type(value).__name__ == "NAType":
+        return None
+    return value if isinstance(value, str | int | float) else str(value)
