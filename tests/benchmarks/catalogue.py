@@ -27,6 +27,7 @@ class Benchmark:
 FLEETS, TEAMS, PLANNER = (f"tests/benchmarks/{folder}" for folder in ("fleets", "teams", "planner"))
 CHANGING = "tests/benchmarks/changing"
 RECORDS = "tests/benchmarks/records"
+PROBLEMS = "tests/benchmarks/problems"
 STANDING = "deploy/python/tests"
 VARYING = 0.1
 
@@ -146,7 +147,7 @@ BENCHMARKS = {
     "mixed-teams": mixed_teams,
     "mixed-teams-large": variant(mixed_teams, "the same with 18 robots", "--size=3 --seeds=9"),
     "combined": Benchmark(
-        "500 random sites under arrivals, faults and overload, replayed by a checker",
+        "650 random sites under arrivals, faults and overload, replayed by a checker",
         "tests/benchmarks/combined/campaign.py",
         higher=("succeeded", "jobs done"),
     ),
@@ -154,6 +155,12 @@ BENCHMARKS = {
         "overloaded sites with 12 jobs beside the optimum, and one with 500 beside a greedy scheduler",
         "tests/benchmarks/rewards/overloaded.py",
         higher=("mean ratio", "reward"),
+        times=("CPU, s",),
+    ),
+    "surprises": Benchmark(
+        "rescue sites with discovery and noise, beside earliest deadline first and a clairvoyant team",
+        f"{TEAMS}/surprises.py",
+        higher=("reward",),
         times=("CPU, s",),
     ),
     "records": Benchmark(
@@ -174,6 +181,38 @@ BENCHMARKS = {
         f"{RECORDS}/other_encodings.py",
         lower=("ratio",),
         times=("CPU, s",),
+    ),
+    "shops": Benchmark(
+        "Brandimarte's flexible job shops as site files, beside the best known makespans",
+        f"{PROBLEMS}/shops.py {{data}}/shops",
+        lower=("ratio",),
+        times=("CPU, s",),
+    ),
+    "needs": Benchmark(
+        "missions in which robots must cover several skills, beside the optimum that CP-SAT proves",
+        f"{PROBLEMS}/coalitions_cpsat.py",
+        lower=("ratio",),
+        times=("CPU, s",),
+    ),
+    "orienteering": Benchmark(
+        "team orienteering with time windows as site files, beside the best known rewards and PyVRP",
+        f"{PROBLEMS}/orienteering_pyvrp.py {{data}}/orienteering",
+        higher=("ratio",),
+        times=("CPU, s",),
+    ),
+    "site-distances": Benchmark(
+        "500 jobs on tables of distances between 1,000 places",
+        "tests/benchmarks/site_distances.py",
+        lower=("makespan",),
+        times=("CPU, s",),
+    ),
+    "site-readers": Benchmark(
+        "generated worlds with awkward names, in VAL and unified-planning",
+        "tests/benchmarks/site_readers.py",
+        needs="--val PATH --python PATH",
+    ),
+    "site-spreadsheets": Benchmark(
+        "tables that LibreOffice has saved in three languages", "tests/benchmarks/site_spreadsheets.py"
     ),
     "repair-cost": Benchmark(
         "the cost of 500 arrivals, and of kills among 300 robots", f"{TEAMS}/arrivals.py cost", times=("CPU, s",)

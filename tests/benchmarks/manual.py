@@ -53,6 +53,8 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "arrivals": [benchmark("couriers"), benchmark("dense-arrivals"), benchmark("repair-cost")],
         "mixed-teams": [benchmark("mixed-teams"), benchmark("mixed-teams-large")],
         "rewards": [benchmark("rewards"), benchmark("rewards", "small", "--pddl")],
+        "problems": [benchmark(name) for name in ("shops", "needs", "orienteering", "site-distances")],
+        "surprises": [benchmark("surprises")],
         "combined": [benchmark("combined")],
         "modes": [benchmark("modes", "--jobs=2")],
         "service": [benchmark("service")],

@@ -1,7 +1,8 @@
 """Runs random mixed-team sites under arrivals, faults and overload, and replays each run against its site file.
 
 From seed 1000, teams are small and deadlines are close. From seed 2000, there is more work than time, and jobs have
-rewards. The exit code is 1 if the checker objects to any run.
+rewards. From seed 3000, sites of all three sorts have tables of distances, degrees, shifts, durations for each kind, `by`
+and `needs`. The exit code is 1 if the checker objects to any run.
 """
 
 import argparse
@@ -19,13 +20,14 @@ from markdown import Table as Markdown
 from runs import read_log
 
 from combined import verdict
-from combined.cases import HARD, OVERLOADED, Case, draw
+from combined.cases import HARD, KEYED, OVERLOADED, Case, draw
 from combined.draw_faults import FAULTS
+from combined.draw_keys import KEYS
 from combined.draw_sites import FEATURES
 from combined.history import steps_of
 from combined.rules import Finding, Table
 
-SEEDS = ["0..125", "1050..1175", "2000..2250"]
+SEEDS = ["0..125", "1050..1175", "2000..2250", "3000..3150"]
 OTHER_BUSES = ["--bus=iceoryx2", "--bus=zenoh", "--workers=2"]
 # Effort is counted, so runs repeat as long as this is not reached.
 TIME_LIMIT = 60
@@ -67,7 +69,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("seeds", nargs="*", type=seeds_of, metavar="SEED|FIRST..END", help=f"[default: {' '.join(SEEDS)}]")
     parser.add_argument("--buses", action="store_true", help="repeat each run on iceoryx2, on Zenoh and with workers, and compare the steps")
     parser.add_argument("--show", action="store_true", help="only print each seed's site and options")
-    parser.add_argument("--without", nargs="+", default=[], choices=FEATURES + FAULTS, help="leave out these features and faults")
+    parser.add_argument("--without", nargs="+", default=[], choices=FEATURES + KEYS + FAULTS, help="leave out these features and faults")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="a new folder for the sites and runs")
     parser.add_argument("--limit", type=float, default=TIME_LIMIT, help="each run's --time-limit [default: %(default)s]")
     args = parser.parse_args()
@@ -99,7 +101,7 @@ def main() -> int:
         for code, text in dict(reversed(findings)).items():
             print(f"    {code}: {text[:400]}", flush=True)
             seeds_by_code.setdefault(code, []).append(seed)
-        family = "overloaded" if seed >= OVERLOADED else "hard" if seed >= HARD else "plain"
+        family = "further keys" if seed >= KEYED else "overloaded" if seed >= OVERLOADED else "hard" if seed >= HARD else "plain"
         counts = {
             "runs": 1,
             "succeeded": int(ran.result["outcome"] == "success"),

@@ -17,7 +17,7 @@ def draw_site(rng: random.Random, features: Collection[str], robots: int | None 
     places = dict(zip(names, rng.sample(grid, len(names)), strict=True))
     site: Table = {"places": places, "kinds": {}, "robots": {}, "work": {}, "jobs": {}}
     if "lanes" in features:
-        site["lanes"] = [[name, min(names[:n], key=partial(length, site, name))] for n, name in enumerate(names) if n]
+        site["lanes"] = [[name, min(names[:n], key=partial(length, {"places": places}, {}, name))] for n, name in enumerate(names) if n]
         site["lanes"] += [rng.sample(names, 2) for _ in range(rng.randint(0, 2))]
     add_work(rng, features, site)
     add_kinds(rng, features, site)
@@ -95,7 +95,7 @@ def overload(rng: random.Random, site: Table, optional_share: float) -> None:
     def soonest_end(name: str) -> float:
         job = jobs[name]
         start = max([job.earliest, *map(soonest_end, job.after)])
-        return start + duration(site, job) * (2 if job.verb == "carry" else 1)
+        return start + duration(site, job, site["robots"]) * (2 if job.verb == "carry" else 1)
 
     for name, row in site["jobs"].items():
         if rng.random() < 0.8:

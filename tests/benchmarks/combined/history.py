@@ -58,6 +58,9 @@ def words_of(text: str) -> list[str]:
 
 def step_of(site: Table, entry: Table, end: float) -> Step:
     crew = [entry["robot"], *(name for name in entry["args"] if name in site["robots"])]
+    if "needs" in site["work"].get(entry["action"], {}):
+        # The step names a robot for each skill.
+        crew = list(dict.fromkeys(crew))
     return Step(crew, entry["action"], [name for name in entry["args"] if name not in crew], entry["start"], end)
 
 

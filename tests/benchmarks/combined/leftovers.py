@@ -5,10 +5,9 @@ The schedule only extends the run, and begins after the last surprise. The team 
 
 import math
 from dataclasses import dataclass, replace
-from itertools import permutations
 
 from combined.replay import Pose, Replay
-from combined.rules import Job, distances, duration
+from combined.rules import Job, crews, distances, duration, shift
 
 # Covers the gaps between dependent steps, and the rounding of distances.
 SPARE_S, SPARE_M = 0.25, 0.05
@@ -47,7 +46,8 @@ class Leftovers:
 
     def can_end(self, robot: str, schedule: Schedule) -> bool:
         end = self.site["robots"][robot].get("end")
-        return end is None or self.travel(schedule.copy(), robot, end)
+        trial = schedule.copy()
+        return end is None or self.travel(trial, robot, end) and trial.poses[robot].time < math.inf
 
     def is_stranded(self, robot: str) -> bool:
         pose = self.replay.robots[robot].pose
@@ -66,7 +66,7 @@ class Leftovers:
         ready = max([job.earliest, *(schedule.done[first] for first in job.after)])
         verb = self.site["work"].get(job.verb, {})
         best = None
-        for crew in permutations(schedule.poses, len(verb.get("crew", [job.verb]))):
+        for crew in crews(self.site, job, schedule.poses):
             for place in verb.get("stations", [job.row.get("at")]):
                 trial = schedule.copy()
                 end = self.carry(trial, job, crew[0], ready) if job.verb == "carry" else self.work(trial, job, crew, place, ready)
@@ -79,7 +79,7 @@ class Leftovers:
     def carry(self, schedule: Schedule, job: Job, name: str, ready: float) -> float:
         """Returns the job's end, which is infinite if the robot cannot do it."""
         robot = self.replay.robots[name]
-        if robot.load or job.thing not in self.replay.lies or robot.kind.get("payload", 0) < job.row["weight"]:
+        if robot.load or job.thing not in self.replay.lies:
             return math.inf
         # The item may lie there only since another robot has put it down.
         if progress := self.replay.progress.get(f"carry {job.thing}"):
@@ -87,15 +87,13 @@ class Leftovers:
         for place in self.replay.lies[job.thing], job.row["to"]:
             if not self.travel(schedule, name, place):
                 return math.inf
-            ready = self.spend(schedule, (name,), ready, duration(self.site, job))
+            ready = self.spend(schedule, (name,), ready, duration(self.site, job, [name]))
         return ready
 
     def work(self, schedule: Schedule, job: Job, crew: tuple[str, ...], place: str, ready: float) -> float:
         """Returns the job's end, which is infinite if the crew cannot do it."""
         verb = self.site["work"][job.verb]
-        for name, skill in zip(crew, verb.get("crew", [job.verb]), strict=True):
-            if skill not in self.replay.robots[name].kind["skills"]:
-                return math.inf
+        for name in crew:
             if "tool" in verb and schedule.poses[name].tool != verb["tool"]:
                 rack = self.site["tools"][verb["tool"]]
                 if not self.travel(schedule, name, rack["at"]):
@@ -105,8 +103,8 @@ class Leftovers:
             if not self.travel(schedule, name, place):
                 return math.inf
         if "stations" not in verb:
-            return self.spend(schedule, crew, ready, duration(self.site, job))
-        return self.use(schedule, ("station", place), crew, ready, duration(self.site, job))
+            return self.spend(schedule, crew, ready, duration(self.site, job, crew))
+        return self.use(schedule, ("station", place), crew, ready, duration(self.site, job, crew))
 
     def travel(self, schedule: Schedule, name: str, place: str) -> bool:
         """Recharges on the way if the robot could not otherwise go on from there to a charger."""
@@ -140,8 +138,11 @@ class Leftovers:
         return schedule.taken[what]
 
     def spend(self, schedule: Schedule, crew: tuple[str, ...], ready: float, takes: float) -> float:
-        start = max(ready, *(schedule.poses[name].time for name in crew))
-        end = start + takes * max(map(self.replay.history.slowness, crew))
+        """Returns the end, which is infinite if it is after a member's shift."""
+        starts, ends = zip(*(shift(self.site, name) for name in crew), strict=True)
+        end = max(ready, *starts, *(schedule.poses[name].time for name in crew)) + takes * max(map(self.replay.history.slowness, crew))
+        if end + SPARE_S > min(ends):
+            end = math.inf
         for name in crew:
             schedule.poses[name] = replace(schedule.poses[name], time=end)
         return end

@@ -6,13 +6,15 @@ from dataclasses import dataclass, field, replace
 from combined.history import History, Step
 from combined.rules import (
     EPSILON,
-    HANDLING,
     Finding,
     Table,
     duration,
+    has_skills,
+    is_allowed,
     is_lane,
     jobs_of,
     length,
+    shift,
 )
 
 MOVES = ("drive", "fly")
@@ -57,6 +59,7 @@ class Progress:
 class Replay:
     def __init__(self, site: Table, history: History) -> None:
         self.site, self.history, self.jobs = site, history, jobs_of(site)
+        self.verbs = {*site["work"], *(job.verb for job in self.jobs.values())}
         self.findings: list[Finding] = []
         self.robots: dict[str, Robot] = {}
         for name, row in site["robots"].items():
@@ -96,10 +99,12 @@ class Replay:
             self.need(robot.step is None, "two-steps", step)
             self.need(robot.pose.place == step.args[0 if step.action in MOVES else -1], "elsewhere", step)
             robot.step = step
+            start, end = shift(self.site, name)
+            self.need(step.start >= start - ROUNDING, "before-shift", step)
+            self.need((step.end if step.state == "applied" else step.start) <= end + ROUNDING, "after-shift", step)
         if step.action in LOADING:
-            self.begin_loading(step)
-            takes = float(HANDLING)
-        elif step.action in self.site["work"]:
+            takes = self.begin_loading(step)
+        elif step.action in self.verbs:
             takes = self.begin_work(step)
         else:
             takes = self.begin_errand(step)
@@ -110,8 +115,9 @@ class Replay:
         robot, args = self.robots[step.crew[0]], step.args
         if step.action in MOVES:
             self.need(is_lane(self.site, robot.kind, *args), "no-lane", step)
-            self.need(robot.pose.charge >= length(self.site, *args) - TOLERANCE, "flat", step)
-            return length(self.site, *args) / float(robot.kind.get("speed", 1))
+            way = length(self.site, robot.kind, *args)
+            self.need(robot.pose.charge >= way - TOLERANCE, "flat", step)
+            return way / float(robot.kind.get("speed", 1))
         if step.action == "recharge":
             self.occupy("charger", self.site["chargers"], step)
             return float(robot.kind.get("recharge", 1))
@@ -119,9 +125,11 @@ class Replay:
         self.need(tool["at"] == args[2], "rack", step)
         return float(tool["takes"])
 
-    def begin_loading(self, step: Step) -> None:
+    def begin_loading(self, step: Step) -> float:
         robot, (item, place) = self.robots[step.crew[0]], step.args
+        job = self.jobs[f"carry {item}"]
         if step.action == "pick-up":
+            self.need(is_allowed(self.site, job, step.crew[0]), "by", step)
             self.need(self.lies.pop(item, None) == place, "load-is-elsewhere", step)
             weight = sum(self.jobs[f"carry {it}"].row["weight"] for it in robot.load | {item})
             self.need(weight <= robot.kind.get("payload", 0), "payload", step)
@@ -130,16 +138,16 @@ class Replay:
             self.need(item in robot.load, "not-carried", step)
         if step.action == "put-down":
             self.check_end(f"carry {item}", step)
+        return duration(self.site, job, step.crew)
 
     def begin_work(self, step: Step) -> float:
-        name, verb = f"{step.action} {step.args[0]}", self.site["work"][step.action]
+        name, verb = f"{step.action} {step.args[0]}", self.site["work"].get(step.action, {})
         if name not in self.jobs:
             self.need(False, "work-nobody-asked-for", step)
             return 0
-        skills = verb.get("crew", [step.action])
-        self.need(len(set(step.crew)) == len(skills), "crew", step)
-        for member, skill in zip(step.crew, skills, strict=False):
-            self.need(skill in self.robots[member].kind["skills"], "skill", step)
+        self.need("needs" in verb or len(set(step.crew)) == len(verb.get("crew", [step.action])), "crew", step)
+        self.need(has_skills(self.site, self.jobs[name], step.crew), "skill", step)
+        self.need(all(is_allowed(self.site, self.jobs[name], member) for member in step.crew), "by", step)
         self.need("tool" not in verb or self.robots[step.crew[0]].pose.tool == verb["tool"], "tool", step)
         self.need(name not in self.done, "done-twice", step)
         if "stations" in verb:
@@ -148,7 +156,7 @@ class Replay:
             self.need(self.jobs[name].row["at"] == step.args[1], "elsewhere", step)
         self.check_start(name, step)
         self.check_end(name, step)
-        return duration(self.site, self.jobs[name])
+        return duration(self.site, self.jobs[name], step.crew)
 
     def occupy(self, what: str, places: list[str], step: Step) -> None:
         place = step.args[-1]
@@ -174,6 +182,8 @@ class Replay:
             self.calm = max(self.calm, step.end)
         if step.state != "applied":
             return
+        disturbed = {*self.history.slowed, *(outage.member for outage in self.history.outages)}
+        self.need(took <= takes + TOLERANCE or not disturbed.isdisjoint(step.crew), "too-slow", step)
         stood, until = 0.0, step.start
         for start, end in sorted(pauses):
             self.need(not start + EPSILON < step.end < end - EPSILON, "ends-while-paused", step)
@@ -188,7 +198,7 @@ class Replay:
             self.need(took >= slowed + stood - TOLERANCE, "works-while-paused", step)
 
     def end(self, step: Step) -> None:
-        is_errand = step.action not in LOADING and step.action not in self.site["work"]
+        is_errand = step.action not in LOADING and step.action not in self.verbs
         for name in step.crew:
             robot = self.robots[name]
             robot.step = None
@@ -205,7 +215,7 @@ class Replay:
         if step.state != "applied":
             return pose
         if step.action in MOVES:
-            return replace(pose, place=step.args[1], charge=pose.charge - length(self.site, *step.args))
+            return replace(pose, place=step.args[1], charge=pose.charge - length(self.site, robot.kind, *step.args))
         if step.action == "recharge":
             return replace(pose, charge=robot.kind.get("range", math.inf))
         return replace(pose, tool=step.args[1]) if step.action == "change-tool" else pose

@@ -9,9 +9,11 @@ from combined import history
 from combined.cases import Case
 from combined.leftovers import Leftovers
 from combined.replay import Replay
-from combined.rules import EPSILON, Finding, Table
+from combined.rules import EPSILON, Finding, Table, is_allowed
 
 OUTCOMES = ("success", "goal_not_reached", "infeasible", "gave_up")
+# A run without such events has ended before its time began.
+ACTIVITY = ("plan", "begun", "applied", "aborted", "outage", "lost")
 
 
 def check(case: Case, result: Table, log: list[Table]) -> list[Finding]:
@@ -21,7 +23,7 @@ def check(case: Case, result: Table, log: list[Table]) -> list[Finding]:
     return [
         *replay.findings,
         *check_outcome(replay, result),
-        *check_leftovers(case, replay, result),
+        *check_leftovers(case, replay, result, log),
         *check_messages(result),
         *check_rows(replay, result),
         *check_measures(case, replay, result),
@@ -51,13 +53,15 @@ def check_outcome(replay: Replay, result: Table) -> Iterator[Finding]:
             yield "result-differs-from-log", f"{len(plan['actions'])} steps, but the log has {len(ends)}"
 
 
-def check_leftovers(case: Case, replay: Replay, result: Table) -> Iterator[Finding]:
+def check_leftovers(case: Case, replay: Replay, result: Table, log: list[Table]) -> Iterator[Finding]:
     leftovers, why = Leftovers(replay), f"{result['outcome']}: {result.get('reason')}"
-    if result["outcome"] != "success" and not {"--best-effort", "--fault", "--arrivals"} & set(case.options):
+    # A fault permits a partial plan only once it has struck.
+    is_undisturbed = "--fault" not in case.options or not any(event["kind"] in ACTIVITY for event in log)
+    if result["outcome"] != "success" and is_undisturbed and not {"--best-effort", "--arrivals"} & set(case.options):
         required = sorted((job.deadline, name) for name, job in replay.jobs.items() if job.is_required)
         if replay.history.steps:
             yield "acts-without-a-plan", why
-        elif leftovers.can_do([name for _, name in required]):
+        elif Leftovers(Replay(case.site, history.History([]))).can_do([name for _, name in required]):
             yield "required-jobs-fit", why
         return
     undone = [name for name in replay.site["jobs"] if name not in replay.done]
@@ -67,12 +71,12 @@ def check_leftovers(case: Case, replay: Replay, result: Table) -> Iterator[Findi
     for name in robots_away(replay):
         if leftovers.can_end(name, leftovers.start):
             yield "not-at-its-end", f"{name}; {why}"
-    has_deadlines = any("deadline" in row for row in replay.site["jobs"].values())
+    has_deadlines = any("deadline" in row or "shift" in row for row in [*replay.site["jobs"].values(), *replay.site["robots"].values()])
     for name in leftovers.start.poses:
         robot = replay.robots[name]
         if robot.load:
             yield "load-aboard", f"{name} has {sorted(robot.load)}"
-        needed = [job for job in undone if replay.jobs[job].verb in robot.kind["skills"]]
+        needed = [job for job in undone if replay.jobs[job].verb in robot.kind["skills"] and is_allowed(replay.site, replay.jobs[job], name)]
         if needed and not has_deadlines and leftovers.is_stranded(name):
             yield "stranded", f"{name} cannot reach a charger for {needed}"
 
@@ -97,13 +101,23 @@ def expected_row(replay: Replay, name: str) -> Table:
     return row | {"state": "done", "robots": sorted(progress.robots), "start": progress.start, "end": progress.end, "reason": None}
 
 
+def is_still_to_arrive(replay: Replay, row: Table) -> bool:
+    """A run ends before its last arrival only if no robot is left."""
+    arrivals = replay.history.arrivals
+    is_later = replay.jobs[row["name"]].thing not in arrivals and row["arrived"] >= max(arrivals.values(), default=0)
+    return is_later and replay.history.dead >= replay.robots.keys()
+
+
 def check_rows(replay: Replay, result: Table) -> Iterator[Finding]:
     names = [row["name"] for row in result.get("jobs", [])]
     if sorted(names) != sorted(replay.site["jobs"]):
         yield "rows", f"the result lists {names}"
         return
     for row in result["jobs"]:
-        for key, value in expected_row(replay, row["name"]).items():
+        expected = expected_row(replay, row["name"])
+        if is_still_to_arrive(replay, row):
+            del expected["arrived"]
+        for key, value in expected.items():
             if differs(sorted(row[key]) if key == "robots" else row[key], value):
                 yield "row", f"{row['name']} has {key} {row[key]}, not {value}"
         if row["state"] != "done" and not row["reason"]:

@@ -72,9 +72,7 @@ def arriving(lamma: program.Lamma, given: Table, rng: random.Random, folder: Pat
     for thing in rng.sample(list(times), ARRIVALS):
         times[thing] = rng.randrange(1, int(length / 2))
     world = solving.generate(lamma, site, folder)
-    # The final places are the last goals.
-    option = arrivals_option(world, times) + " 0" * len(site["robots"])
-    return Trial(site, run(lamma, world, option, f"--time-limit={TIME_LIMIT}"))
+    return Trial(site, run(lamma, world, arrivals_option(world, times), f"--time-limit={TIME_LIMIT}"))
 
 
 def overloaded(lamma: program.Lamma, given: Table, rng: random.Random, folder: Path) -> Trial:
