@@ -8,7 +8,7 @@ import program
 import pytest
 
 sys.path.append(str(Path(__file__).with_name("changing")))
-from combined import campaign, verdict
+from combined import account, campaign, verdict
 from combined.cases import Case, draw
 from combined.draw_keys import KEYS
 
@@ -24,7 +24,24 @@ SEEDS = campaign.seeds_of(os.environ["LAMMA_SEEDS"]) if "LAMMA_SEEDS" in os.envi
 def test_a_run_keeps_the_rules_and_reports_its_jobs(seed, tmp_path):
     case = draw(seed)
     ran = campaign.run(program.find(os.environ["LAMMA"]), case, tmp_path / "case", campaign.TIME_LIMIT)
-    assert verdict.check(case, ran.result, ran.log) == []
+    assert [*verdict.check(case, ran.result, ran.log), *account.check(case, ran.result, ran.log)] == []
+
+
+# The replay does not model these faults, but the rows of the jobs and the account must be true under them too.
+FURTHER_FAULTS = ["vary each by 30%", "unable {robot} {move} at time 15", "disturb {robot} at time 8 move {load} to p0", "loss 5%", "delay 2ms"]
+
+
+@pytest.mark.parametrize("seed", SEEDS if "LAMMA_SEEDS" in os.environ else range(1000, 1015))
+def test_the_account_is_true_under_every_kind_of_fault(seed, tmp_path):
+    case = draw(seed)
+    load = next((job.split()[1] for job in case.site["jobs"] if job.startswith("carry")), None)
+    robot, row = next(iter(case.site["robots"].items()))
+    move = "fly" if case.site["kinds"][row["kind"]].get("flies") else "drive"
+    fault = FURTHER_FAULTS[seed % len(FURTHER_FAULTS)].format(robot=robot, move=move, load=load)
+    case = Case(case.site, [*case.options, "--fault", fault if load or "disturb" not in fault else FURTHER_FAULTS[0]], case.traits)
+    ran = campaign.run(program.find(os.environ["LAMMA"]), case, tmp_path / "case", campaign.TIME_LIMIT)
+    assert [it for it in verdict.check(case, ran.result, ran.log) if it[0] in ("error", "row", "rows")] == []
+    assert list(account.check(case, ran.result, ran.log)) == []
 
 
 def step(action, args, start, end):
@@ -52,7 +69,11 @@ def correct_run():
     rows[0] |= {"state": "done", "robots": ["r1"], "start": 10, "end": 20, "reason": None}
     measures = {"jobs_done": 1, "job_share": 1 / 3, "reward": 0, "reward_share": 0}
     plan = {"makespan": 30, "actions": list(log)}
-    return Case(site, [], []), {"outcome": "success", "deviations": [], "plan": plan, "jobs": rows, "measures": measures}, log
+    states = ["driving", "working", "driving"]
+    intervals = [{"state": state, "start": it["start"], "end": it["end"]} for state, it in zip(states, log, strict=True)]
+    told = {"end": 30, "robots": [{"name": "r1", "intervals": intervals}], "faults": []}
+    result = {"outcome": "success", "deviations": [], "plan": plan, "jobs": rows, "measures": measures, "account": told}
+    return Case(site, [], []), result, log
 
 
 def codes(case, result, log):
@@ -95,6 +116,12 @@ def test_the_checker_accepts_a_correct_run():
 )
 def test_the_checker_finds_a_planted_error(code, path, value):
     assert code in codes(*planted(correct_run(), path, value))
+
+
+@pytest.mark.parametrize(("key", "value"), [("start", 11), ("start", 9), ("state", "waiting")])
+def test_the_checker_finds_a_planted_error_in_the_account(key, value):
+    assert list(account.check(*correct_run())) == []
+    assert list(account.check(*planted(correct_run(), ["result", "account", "robots", 0, "intervals", 1, key], value)))
 
 
 def test_work_is_not_left_if_the_robot_lacks_the_charge_or_learns_of_it_too_late():

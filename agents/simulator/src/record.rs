@@ -95,8 +95,8 @@ fn words(act: &Act, robot: &str) -> (String, Vec<String>) {
 }
 
 /// An epoch was opened.
-pub(crate) fn epoch(epoch: Epoch, lost: Vec<String>) -> Entry {
-    Entry::Epoch { epoch: epoch.0, lost }
+pub(crate) fn epoch(epoch: Epoch, lost: Vec<String>, time: Time) -> Entry {
+    Entry::Epoch { epoch: epoch.0, lost, time: Some(time.units()) }
 }
 
 /// The entry for an event that is no step of the team, or for its failure to happen.
@@ -129,7 +129,7 @@ pub(crate) fn step(
 }
 
 /// A step that was refused.
-pub(crate) fn refused(robot: &Name, epoch: u64, refusal: &Refusal) -> Entry {
+pub(crate) fn refused(robot: &Name, epoch: u64, refusal: &Refusal, time: f64) -> Entry {
     let robot = robot.to_string();
     let (action, args) = words(&refusal.act, &robot);
     let cause = match refusal.cause {
@@ -139,5 +139,6 @@ pub(crate) fn refused(robot: &Name, epoch: u64, refusal: &Refusal) -> Entry {
         _ => "precondition",
     };
     let (step, reason) = (refusal.step.0 + 1, refusal.reason());
-    Entry::Refused(Refused { robot, epoch, step, action, args, cause: cause.into(), reason })
+    let refused = Refused { robot, epoch, step, action, args, cause: cause.into(), reason, time: None };
+    Entry::Refused(Refused { time: (!refused.is_transient()).then_some(time), ..refused })
 }

@@ -60,7 +60,7 @@ pub fn main() -> ExitCode {
     };
     cli.permissions.permissions().install();
     if cli.command.logs() {
-        log_to_stderr(cli.verbose);
+        log_to_stderr(cli.verbose, cli.command.is_member());
     }
     let format = format_of(&cli.command);
     if !cli.command.is_member() {
@@ -165,10 +165,12 @@ fn report(failure: &Failure, format: Format) -> u8 {
     failure.code
 }
 
-fn log_to_stderr(verbose: u8) {
+fn log_to_stderr(verbose: u8, is_member: bool) {
     let default = match verbose {
         // Zenoh warns of every client whose Unix socket has no name, and no client's socket has one.
         0 => "warn,zenoh_link_unixsock_stream=error",
+        // A member logs to its file. The terminal has the same events in words.
+        1 if !is_member => "info,lamma_team::record::pen=warn",
         1 => "info",
         2 => "debug",
         _ => "trace",

@@ -7,7 +7,7 @@
 
 from ._allocator import Assignment, Job, Situation, serve_allocator
 from ._executor import Executor, Failed, Step, Unknown
-from ._run import Deviation, JobResult, PlanStep, Result, run, solve
+from ._run import Deviation, FaultResult, Handover, Interval, JobResult, PlanStep, Result, Strike, run, solve
 from ._site import write_world
 from ._socket import LammaError
 from ._study import Study, study
@@ -37,6 +37,9 @@ __all__ = [
     "Event",
     "Executor",
     "Failed",
+    "FaultResult",
+    "Handover",
+    "Interval",
     "Job",
     "JobResult",
     "LammaError",
@@ -53,6 +56,7 @@ __all__ = [
     "Situation",
     "Status",
     "Step",
+    "Strike",
     "Study",
     "Team",
     "Tidy",

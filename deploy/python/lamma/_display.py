@@ -15,6 +15,7 @@ def inline(summary: str, report: Path) -> str:
         return f"<p>{escape(summary)}</p>"
     if report.stat().st_size > _MOST_BYTES:
         return f"<p>{escape(summary)}</p><p>The report is too large to show here. Open <code>{escape(str(report))}</code>.</p>"
-    page = escape(report.read_text(encoding="utf-8"))
+    # A link within the page would otherwise lead to the notebook's own URL.
+    page = escape(report.read_text(encoding="utf-8").replace("<head>", '<head><base href="about:srcdoc">', 1))
     style = "width: 100%; height: 760px; border: 0"
-    return f'<iframe sandbox="allow-scripts" title="{escape(summary)}" style="{style}" srcdoc="{page}"></iframe>'
+    return f'<iframe sandbox="allow-scripts allow-downloads" title="{escape(summary)}" style="{style}" srcdoc="{page}"></iframe>'

@@ -48,6 +48,47 @@ class JobResult:
 
 
 @dataclass(frozen=True)
+class Interval:
+    """What a robot did between two logical times."""
+
+    robot: str
+    state: str
+    """working, driving, waiting, idle, silent or lost."""
+    start: float
+    end: float
+
+
+@dataclass(frozen=True)
+class Strike:
+    """One time that a fault has struck. A time is `None` if that has not happened, or has no logical time."""
+
+    member: str | None
+    struck: float | None
+    noticed: float | None
+    ended: float | None
+
+
+@dataclass(frozen=True)
+class Handover:
+    """A job that has changed hands. `to_robots` is empty if no robot has taken it over."""
+
+    job: str
+    from_robots: tuple[str, ...]
+    to_robots: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class FaultResult:
+    """A fault and what came of it. `fault` is `None` unless it was injected."""
+
+    fault: str | None
+    landed: bool
+    text: str
+    strikes: tuple[Strike, ...]
+    handovers: tuple[Handover, ...]
+
+
+@dataclass(frozen=True)
 class Deviation:
     """Something in which a run did not go as requested."""
 
@@ -78,6 +119,17 @@ class Result:
     def ok(self) -> bool:
         """Whether the goal was reached."""
         return self.outcome == "success"
+
+    @property
+    def intervals(self) -> list[Interval]:
+        """What each robot did, from the start of the run to its end. Empty for `solve`, and without an event log."""
+        robots = (self.raw.get("account") or {}).get("robots", ())
+        return [Interval(robot["name"], it["state"], it["start"], it["end"]) for robot in robots for it in robot["intervals"]]
+
+    @property
+    def faults(self) -> list[FaultResult]:
+        """Each fault, whether it was injected or not."""
+        return [_fault_result(fault) for fault in (self.raw.get("account") or {}).get("faults", ())]
 
     def check(self) -> Result:
         """Return the result if it is `ok`, or else raise a `LammaError` whose code is the outcome."""
@@ -219,6 +271,12 @@ def _job_result(job: Mapping[str, Any], callbacks: Callbacks) -> JobResult:
     known: dict[str, Any] = {it.name: job[it.name] for it in fields(JobResult)}
     known |= {"robots": tuple(job["robots"]), "reason": job["reason"] and callbacks.readable(job["reason"])}
     return JobResult(**known)
+
+
+def _fault_result(fault: Mapping[str, Any]) -> FaultResult:
+    strikes = tuple(Strike(it["member"], it["struck"], it["noticed"], it["ended"]) for it in fault["strikes"])
+    handovers = tuple(Handover(it["job"], tuple(it["from"]), tuple(it["to"])) for it in fault["handovers"])
+    return FaultResult(fault["fault"], fault["landed"], fault["text"], strikes, handovers)
 
 
 class _StepCounter:

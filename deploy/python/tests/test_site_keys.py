@@ -1,6 +1,7 @@
 """For each key of a site file: a small site whose makespan is calculated by hand."""
 
 import json
+import re
 import math
 from pathlib import Path
 
@@ -174,6 +175,23 @@ def test_a_missed_job_is_explained_with_its_written_name():
 def test_a_fault_may_use_a_written_name():
     result = lamma.run(POLISH, faults="kill Żuk 1 at time 7", options=QUICK).check()
     assert {tuple(job.robots) for job in result.jobs} == {("7",)}
+    (fault,) = result.faults
+    assert fault.strikes == (lamma.Strike("Żuk 1", 7, 7, None),)
+    assert lamma.Handover("мыть 台车", ("Żuk 1",), ("7",)) in fault.handovers
+    assert lamma.Interval("Żuk 1", "lost", 7, result.makespan) in result.intervals
+
+
+def test_a_standing_team_shows_and_accepts_written_names():
+    lamma.write_world(POLISH, "w")
+    assert "goes to Żuk 1" in command("run", "--world=w", *QUICK).stdout
+    command("up", "--world=w", "--run-dir=team")
+    try:
+        assert "[Żuk 1]" in command("submit", "--goal=(robot-at zuk-1 lodz)", "--wait", "--run=team").stdout
+        for words in (["pause", "żuk 1"], ["resume", "Żuk 1"], ["leave", "Żuk 1"], ["join", "Żuk 1"]):
+            assert command(*words, "--run=team").returncode == 0, words
+        assert re.search("Żuk 1 .* at Łódź", command("status", "--run=team").stdout)
+    finally:
+        command("down", "--run=team")
 
 
 def test_a_thousand_unlike_names_make_a_world_that_can_be_read():

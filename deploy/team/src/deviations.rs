@@ -12,7 +12,7 @@ use crate::inject::run_log::RunLog;
 use crate::inject::stage::outage_victims;
 use crate::record::ProcessRecord;
 use crate::run::spec::RunSpec;
-use crate::run::{account, storage};
+use crate::run::{model_usage, storage};
 
 /// The deviations of a run that has ended, given those that were `noted` on the way.
 pub fn complete(
@@ -38,7 +38,7 @@ pub fn complete(
         );
         Deviation::new(DeviationCode::WallClockFault, text)
     }));
-    noted.extend(account::deviations(folder));
+    noted.extend(model_usage::deviations(folder));
     // A full disk is the likely cause of the others.
     storage::deviation(folder).into_iter().chain(noted).collect()
 }

@@ -9,7 +9,7 @@ use crate::Transport;
 use crate::error::Failure;
 use crate::launch::Launched;
 use crate::record::ProcessRecord;
-use crate::run::account::Account;
+use crate::run::model_usage::ModelUsage;
 
 /// One run, as the contract lays it out.
 pub fn run(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Value {
@@ -25,7 +25,7 @@ pub fn run(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Value {
             object.insert("injected".into(), json!(launched.injected));
         }
         object.insert("elapsed_ms".into(), json!(launched.elapsed.as_secs_f64() * 1e3));
-        if let Some(account) = Account::read(&launched.folder) {
+        if let Some(account) = ModelUsage::read(&launched.folder) {
             object.insert("model".into(), account.json());
             object.insert("model_ms".into(), json!(account.ms));
         }

@@ -20,8 +20,8 @@ use crate::inject::stage::{comebacks, restarts};
 use crate::inject::wake::Waking;
 use crate::record::ProcessRecord;
 use crate::record::{Chronicle, put_aside};
-use crate::run::account::Account;
 use crate::run::labels::WrittenNames;
+use crate::run::model_usage::ModelUsage;
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 use crate::team::host::Host;
@@ -70,7 +70,7 @@ pub fn launch(
     watcher: &mut dyn Watcher,
 ) -> Result<Launched, Failure> {
     let start = Instant::now();
-    spec.lm.account = Some(Account::begin(folder));
+    spec.lm.account = Some(ModelUsage::begin(folder));
     spec.options.coordinator.repeat_ms = repeat_ms(&spec, bus);
     spec.write(folder, &world)?;
     let spec = Arc::new(spec);

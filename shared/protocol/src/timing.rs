@@ -21,6 +21,29 @@ impl Time {
     }
 }
 
+/// Rounds logical times for a text. In seconds, the thousandths that separate dependent steps say nothing.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Rounding {
+    /// Whether the unit of time is the second.
+    pub is_in_seconds: bool,
+}
+
+impl Rounding {
+    fn parts_per_unit(self) -> f64 {
+        if self.is_in_seconds { 10.0 } else { 1e3 }
+    }
+
+    /// The nearest time that a text shows.
+    pub fn time(self, time: f64) -> f64 {
+        (time * self.parts_per_unit()).round() / self.parts_per_unit()
+    }
+
+    /// Rounded down, so that a lower bound stays one.
+    pub fn bound(self, bound: f64) -> f64 {
+        (bound * self.parts_per_unit() + 1e-6).floor() / self.parts_per_unit()
+    }
+}
+
 impl std::ops::Add for Time {
     type Output = Time;
 

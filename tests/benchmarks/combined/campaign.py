@@ -19,7 +19,7 @@ import site_files
 from markdown import Table as Markdown
 from runs import read_log
 
-from combined import verdict
+from combined import account, verdict
 from combined.cases import HARD, KEYED, OVERLOADED, Case, draw
 from combined.draw_faults import FAULTS
 from combined.draw_keys import KEYS
@@ -94,7 +94,7 @@ def main() -> int:
         with tempfile.TemporaryDirectory() as scratch:
             folder = Path(args.keep or scratch, str(seed))
             ran = run(lamma, case, folder, args.limit)
-            findings = verdict.check(case, ran.result, ran.log)
+            findings = [*verdict.check(case, ran.result, ran.log), *account.check(case, ran.result, ran.log)]
             if args.buses:
                 findings += compare_buses(lamma, case, ran, folder, args.limit)
         print(seed, ran.result["outcome"], f"{ran.cpu_s:.1f} CPU s:", *case.traits, flush=True)

@@ -44,6 +44,7 @@ class History:
     # The robots that are lost when the run ends, and those that will never return.
     lost: set[str] = field(default_factory=set)
     dead: set[str] = field(default_factory=set)
+    ever_lost: set[str] = field(default_factory=set)
     # The time by which the team knows of the last arrival, failed step or outage.
     calm: float = 0
 
@@ -99,6 +100,7 @@ def read(case: Case, log: list[Table]) -> History:
                     history.dead.add(event["member"])
             case "lost":
                 history.lost.add(event["robot"])
+                history.ever_lost.add(event["robot"])
             case "returned":
                 history.lost.discard(event["robot"])
 

@@ -124,6 +124,6 @@ impl Arbiter {
             self.clock.new_epoch();
         }
         let lost = self.lost.iter().filter_map(|a| self.agents.get(a.index()));
-        self.write(record::epoch(self.epoch, lost.map(|spec| spec.name.to_string()).collect()));
+        self.write(record::epoch(self.epoch, lost.map(|spec| spec.name.to_string()).collect(), self.time()));
     }
 }

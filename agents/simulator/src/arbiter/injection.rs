@@ -5,6 +5,7 @@
 //! begin in the order of their planned start times.
 
 use lamma_protocol::message::{Act, Request};
+use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, StepIndex};
 
@@ -187,6 +188,10 @@ impl Arbiter {
                 self.steps.failed_at.insert(*agent, *time);
             }
             Injection::Kill(victims) => {
+                for victim in victims {
+                    let robot = self.agents[victim.index()].name.to_string();
+                    self.write(Entry::Killed { robot, time: self.time().units() });
+                }
                 self.steps.killed.extend(victims);
                 self.steps.dying.extend(victims.iter().filter(|agent| !self.lost.contains(agent)));
                 self.changed(recording);

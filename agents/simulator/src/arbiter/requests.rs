@@ -10,6 +10,7 @@ mod equipment;
 
 use lamma_protocol::attempt::ExecutorReport;
 use lamma_protocol::message::{Ack, Act, Cause, Gate, Refusal, Request, Verdict};
+use lamma_protocol::record::Entry;
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, Message, Readiness, Revision, Stage};
@@ -247,7 +248,7 @@ impl Arbiter {
         }
         // Without an answer the robot asks again.
         let refusal = Refusal::new(request, Cause::Failed, &format!("{BY_CHANCE}; the step will be retried"));
-        self.write(record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal));
+        self.write(self.refusal_entry(agent, request, &refusal));
         None
     }
 
@@ -356,9 +357,16 @@ impl Arbiter {
         self.progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done)
     }
 
+    /// Without a common clock, a step is refused at the time at which it would have begun.
+    pub(super) fn refusal_entry(&self, agent: AgentId, request: &Request, refusal: &Refusal) -> Entry {
+        let is_now = self.steps_continue() || self.steps.halted;
+        let time = if is_now { self.time().units() } else { self.time_of(agent, request) };
+        record::refused(&self.agents[agent.index()].name, request.epoch.0, refusal, time)
+    }
+
     pub(super) fn refuse(&mut self, agent: AgentId, request: &Request, cause: Cause, details: &str) {
         let refusal = Refusal::new(request, cause, details);
-        let entry = record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal);
+        let entry = self.refusal_entry(agent, request, &refusal);
         let ack = Ack { epoch: request.epoch, step: request.step, verdict: Verdict::Refused(refusal) };
         if self.publisher.acks.last(agent) != Some(&ack) {
             self.write(entry);

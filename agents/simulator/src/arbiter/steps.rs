@@ -388,7 +388,7 @@ impl Arbiter {
             self.refuse(agent, &current, cause, details);
         } else if self.steps_continue() {
             let refusal = Refusal::new(&begun.request, cause, details);
-            self.write(record::refused(&self.agents[agent.index()].name, begun.request.epoch.0, &refusal));
+            self.write(self.refusal_entry(agent, &begun.request, &refusal));
         } else {
             self.steps.disturbances += 1;
             if self.executors.is_empty() && self.declared.is_none() {

@@ -130,6 +130,7 @@ impl Plans {
                 member: spec.member,
                 done: StepIndex(own as u32),
                 idle: merged.steps.is_empty(),
+                restores: None,
             }
         });
         Ok(team_plan(team, &order, ends.collect()))

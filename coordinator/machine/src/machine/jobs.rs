@@ -8,6 +8,7 @@ use lamma_planner::{GroundAct, WorldState};
 use lamma_planning::mission::result::{ActionResult, JobResult, JobState};
 use lamma_planning::mission::understand::ScoreGoal;
 use lamma_planning::plan::job_index::{JobIndex, only_fact};
+use lamma_planning::plan::team_plan::{TeamPlan, ground_act};
 
 use super::Coordinator;
 
@@ -75,6 +76,27 @@ impl Coordinator {
             });
         }
         rows
+    }
+
+    /// For each step of a plan, the jobs that it does: those that it achieves, and those whose load it handles.
+    pub(crate) fn jobs_of_steps(&self, plan: &TeamPlan, index: &JobIndex) -> Vec<Vec<String>> {
+        let subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
+        let facts = subgoals.flat_map(|it| it.goal.conjuncts()).filter_map(only_fact);
+        let facts = BTreeSet::from_iter(facts.filter(|fact| !index.is_position(fact)));
+        let predicates = BTreeSet::from_iter(facts.iter().map(|fact| &fact.predicate));
+        let loads = BTreeMap::from_iter(facts.iter().filter_map(|fact| Some((index.load(fact)?, fact))));
+        let mut all = Vec::new();
+        for step in &plan.timeline {
+            let (act, mut own) = (ground_act(&step.act), BTreeSet::new());
+            if index.handles_loads(&act.action) {
+                own.extend(act.args.iter().filter_map(|arg| loads.get(arg).copied()));
+            }
+            for predicate in &predicates {
+                own.extend(index.added_by(&act, predicate).filter_map(|fact| facts.get(&fact)));
+            }
+            all.push(own.into_iter().map(|fact| index.name(fact)).collect());
+        }
+        all
     }
 
     /// The required jobs, and then the optional ones.

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_planning::mission::result::{ActionResult, DeviationCode};
 use lamma_planning::plan::team_plan::TimedStep;
 use lamma_protocol::record::Entry;
+use lamma_protocol::timing::Rounding;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, EndedStep, Epoch, Holdup, Outages, StepIndex};
 
@@ -22,7 +23,8 @@ impl Coordinator {
     /// towards no limit.
     pub(crate) fn follow_outages(&mut self) {
         let Some(outages) = self.outages().filter(|_| !matches!(self.phase, Phase::Finished)) else { return };
-        let (absent, time) = (outages.absent.clone(), self.fleet.view.time());
+        let rounding = Rounding { is_in_seconds: self.timing.is_in_seconds };
+        let (absent, time) = (outages.absent.clone(), rounding.time(self.fleet.view.time()));
         let (lost, returned) = self
             .fleet
             .roster

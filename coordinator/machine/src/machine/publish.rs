@@ -9,6 +9,7 @@ use lamma_lm::Note;
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::{FaultResult, OutcomeKind};
 use lamma_planning::plan::allocation::Allocation;
+use lamma_planning::plan::job_index::JobIndex;
 use lamma_protocol::message::{
     Directive, Event, EventKind, Grant, MAX_INTERVENTIONS, OperatorInput, Order, Outcome, Refusal,
 };
@@ -102,12 +103,12 @@ impl Coordinator {
     }
 
     /// Who does what, as it is going to be carried out.
-    pub(crate) fn announce(&mut self, allocation: &Allocation) {
+    pub(crate) fn announce(&mut self, allocation: &Allocation, index: &JobIndex) {
         let Some(understanding) = &self.mission.understanding else { return };
         // The sub-tasks of an instruction were listed when it was understood.
         let is_listed = matches!(self.config.mission, Mission::Divide(None));
         let mut announced = Vec::new();
-        let mut serving = allocation.members_by_subgoal();
+        let mut serving = allocation.workers_by_subgoal(&self.config.team, index);
         for (s, subgoal) in understanding.subgoals.iter().enumerate() {
             let members = Vec::from_iter(serving.remove(&s).unwrap_or_default());
             let names: Vec<String> = members.iter().map(|&m| self.name_of(AgentId(m as u16))).collect();

@@ -2,6 +2,7 @@
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_planning::mission::result::RunResult;
+use lamma_planning::plan::job_index::JobIndex;
 use lamma_planning::plan::team_plan::{PackageEnd, TeamPlan, TimedStep};
 use lamma_protocol::Output;
 use lamma_protocol::message::{Report, Step};
@@ -47,11 +48,13 @@ impl Coordinator {
     }
 
     /// Logs the plan that is about to be carried out.
-    pub(crate) fn write_team_plan(&mut self, plan: &TeamPlan, bound: f64) {
+    pub(crate) fn write_team_plan(&mut self, plan: &TeamPlan, bound: f64, index: &JobIndex) {
         let mut ends: Vec<Vec<&PackageEnd>> = vec![Vec::new(); plan.steps.len()];
         plan.ends.iter().filter(|end| !end.idle).for_each(|end| ends[end.member].push(end));
-        let steps =
-            plan.timeline.iter().map(|timed| self.planned_step(plan, timed, &ends[timed.member])).collect();
+        let mut steps = Vec::new();
+        for (timed, jobs) in plan.timeline.iter().zip(self.jobs_of_steps(plan, index)) {
+            steps.push(PlannedStep { jobs, ..self.planned_step(plan, timed, &ends[timed.member]) });
+        }
         self.write(Entry::Plan(Plan { epoch: self.fleet.epoch.0, makespan: plan.makespan, bound, steps }));
     }
 
@@ -67,6 +70,10 @@ impl Coordinator {
         };
         // The package that it is part of is the first of its member that ends after it.
         let package = ends.iter().filter(|end| end.done > timed.index).min_by_key(|end| end.done);
+        let served = package.map_or(&[][..], |end| match &end.restores {
+            Some(subgoal) => std::slice::from_ref(subgoal),
+            None => &end.subgoals,
+        });
         PlannedStep {
             step: timed.index.0 + 1,
             start: timed.start,
@@ -74,7 +81,8 @@ impl Coordinator {
             action: own(&timed.act.action),
             args: timed.act.args.iter().skip(1).map(own).collect(),
             after: gates.map(gate).collect(),
-            subtasks: package.iter().flat_map(|end| &end.subgoals).map(|&s| self.subtask(s)).collect(),
+            subtasks: served.iter().map(|&s| self.subtask(s)).collect(),
+            jobs: Vec::new(),
             robot,
         }
     }
@@ -92,6 +100,7 @@ impl Coordinator {
             makespan: result.plan.makespan,
             bound: result.plan.makespan_lower_bound,
             metrics: metrics.filter_map(|(name, value)| Some((name.to_string(), value?))).collect(),
+            jobs: result.jobs.clone(),
         }));
     }
 }

@@ -122,7 +122,7 @@ impl Reasons<'_, '_, '_> {
             return Some(LeftOut::new(format!("the available robots cannot form a crew for {name}"), proved));
         }
         let Some(deadline) = task.deadline(&goal.lot).filter(|_| has_steps) else {
-            if has_steps && self.catalogue.analysis.has_shifts() {
+            if has_steps && self.catalogue.analysis.model.has_shifts() {
                 let why = format!("no schedule was found in which {name} ends within a robot's shift");
                 return Some(LeftOut::new(why, false));
             }
@@ -137,7 +137,7 @@ impl Reasons<'_, '_, '_> {
         let nearest = self.catalogue.durations(job).into_iter().min_by(|a, b| a.1.total_cmp(&b.1));
         let why = match nearest {
             Some((_, time)) if now + time < deadline.time => {
-                return Some(crowded_out(&name, &due, self.catalogue.analysis.has_shifts()));
+                return Some(crowded_out(&name, &due, self.catalogue.analysis.model.has_shifts()));
             }
             Some((robot, time)) => {
                 let object =
@@ -149,7 +149,7 @@ impl Reasons<'_, '_, '_> {
                 let until = if now > 0.0 { "until " } else { "" };
                 format!("the nearest {kind} needs {until}{}", jobs.time_text(now + time))
             }
-            None if self.catalogue.analysis.has_shifts() => "it fits into no robot's shift".to_owned(),
+            None if self.catalogue.analysis.model.has_shifts() => "it fits into no robot's shift".to_owned(),
             None => "no robot is quick enough".to_owned(),
         };
         let is_tried = !is_optional && self.proofs < MOST_PROOFS;

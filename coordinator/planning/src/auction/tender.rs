@@ -640,7 +640,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             Ok(()) => drop(self.unfit.remove(&job)),
             Err(Unfit::NoMode { .. })
                 if self.market.task.deadline(&self.catalogue.goals[job].lot).is_some()
-                    || self.catalogue.analysis.has_shifts() =>
+                    || self.catalogue.analysis.model.has_shifts() =>
             {
                 self.without_time.insert(job);
             }

@@ -377,12 +377,6 @@ impl<'a> Analysis<'a> {
         ready.max(self.map.shifts[robot].from).max(self.running(robot).map_or(0, |(_, left)| left))
     }
 
-    /// Whether the working hours of some robot end.
-    pub(crate) fn has_shifts(&self) -> bool {
-        let is_of_robot = |fact: &GroundAtom| matches!(&fact.args[..], [only] if self.robot(only).is_some());
-        self.model.timing.literals.iter().any(|timed| !timed.holds && is_of_robot(&timed.atom))
-    }
-
     /// Whether an object is neither a place nor a member of the team.
     pub(crate) fn is_thing(&self, object: &Name) -> bool {
         !self.places.contains(object) && self.model.member(object).is_none()

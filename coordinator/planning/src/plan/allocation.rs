@@ -8,6 +8,8 @@ use lamma_planner::GroundAct;
 use serde::{Deserialize, Serialize};
 
 use crate::plan::award::Award;
+use crate::plan::job_index::JobIndex;
+use crate::team::Team;
 
 /// How finely sub-tasks are cut before they are given out. The coarser cuts are what remains when a finer one
 /// did not lead to a plan: they lose parallelism and gain certainty.
@@ -90,15 +92,22 @@ impl Allocation {
         members
     }
 
-    /// The same for all sub-tasks that are served, in one pass.
-    pub fn members_by_subgoal(&self) -> BTreeMap<usize, BTreeSet<usize>> {
-        let mut members: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
+    /// Who works on each sub-task that is served: whole crews, but no robot that only drives out of the way.
+    pub fn workers_by_subgoal(&self, team: &Team, index: &JobIndex) -> BTreeMap<usize, BTreeSet<usize>> {
+        let members = BTreeMap::from_iter(team.members.iter().map(|member| &member.name).zip(0..));
+        let mut workers: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
         for package in &self.packages {
+            let acts = package.fallback.as_deref().unwrap_or_default();
+            let work = Vec::from_iter(acts.iter().filter(|act| !index.is_move(&act.action)));
+            if work.is_empty() && !acts.is_empty() && package.goal.conjuncts().is_empty() {
+                continue;
+            }
+            let crew = work.iter().flat_map(|act| &act.args).filter_map(|arg| members.get(arg).copied());
             for &subgoal in &package.subgoals {
-                members.entry(subgoal).or_default().insert(package.member);
+                workers.entry(subgoal).or_default().extend(crew.clone().chain([package.member]));
             }
         }
-        members
+        workers
     }
 }
 

@@ -2,10 +2,7 @@
 //!
 //! The auction makes an [`Award`] for each winner, and [`Award::tell`] words it for the event log.
 
-use std::collections::BTreeSet;
-
 use lamma_pddl::ast::Condition;
-use lamma_planner::GroundAct;
 use lamma_protocol::record::{Awarded, Bid, Unable};
 
 use crate::team::Team;
@@ -26,31 +23,21 @@ pub struct Award {
     pub named: bool,
     /// What it would cost each who can do it alone, in steps or time units.
     pub bids: Vec<(usize, u64)>,
-    /// Who cannot, and the planner's reason.
-    pub unable: Vec<(usize, String)>,
-    /// A way to do it.
-    pub example: Vec<GroundAct>,
+    /// Who cannot, and why.
+    pub unable: Vec<Unable>,
 }
 
 impl Award {
     /// The award as an entry of the event log.
     pub fn tell(&self, team: &Team, subtask: &str) -> Awarded {
         let name = |member: usize| team.members[member].name.to_string();
-        let unable = self.unable.iter().map(|(member, why)| {
-            let needed: BTreeSet<_> = self.example.iter().map(|act| &act.action).collect();
-            let lacks = needed.into_iter().filter(|skill| !team.members[*member].can(skill));
-            let lacks: Vec<String> = lacks.map(ToString::to_string).collect();
-            // Where a skill is missing, the planner's reason would only repeat its consequences.
-            let why = lacks.is_empty().then(|| why.clone());
-            Unable { robot: name(*member), lacks, why }
-        });
         let durative = team.domain.actions.iter().any(|action| action.duration.is_some());
         Awarded {
             subtask: subtask.into(),
             goal: self.goal.to_string(),
             winner: name(self.winner),
             bids: self.bids.iter().map(|&(member, cost)| Bid { robot: name(member), cost }).collect(),
-            unable: unable.collect(),
+            unable: self.unable.clone(),
             why: self.why(name, if durative { "time unit" } else { "step" }),
         }
     }

@@ -142,6 +142,7 @@ impl Numbering {
         for end in &mut plan.ends {
             end.member = members[end.member];
             renumber(&mut end.subgoals, subgoals);
+            end.restores = end.restores.map(|subgoal| subgoals[subgoal]);
         }
         for package in &mut allocation.packages {
             package.member = members[package.member];
@@ -151,7 +152,6 @@ impl Numbering {
             award.subgoal = subgoals[award.subgoal];
             award.winner = members[award.winner];
             award.bids.iter_mut().for_each(|(member, _)| *member = members[*member]);
-            award.unable.iter_mut().for_each(|(member, _)| *member = members[*member]);
         }
         allocation.kept_to = with_keys(std::mem::take(&mut allocation.kept_to), subgoals);
         for named in allocation.kept_to.values_mut() {

@@ -50,7 +50,7 @@ pub fn only_fact(condition: &Condition) -> Option<GroundAtom> {
     ground(&atom.predicate, &atom.args, &BTreeMap::new())
 }
 
-fn ground(symbol: &Name, terms: &[Term], bound: &BTreeMap<&Name, &Name>) -> Option<GroundAtom> {
+pub(super) fn ground(symbol: &Name, terms: &[Term], bound: &BTreeMap<&Name, &Name>) -> Option<GroundAtom> {
     let object = |term: &Term| match term {
         Term::Constant(object) => Some(object.clone()),
         Term::Variable(variable) => bound.get(variable).copied().cloned(),
@@ -123,12 +123,21 @@ impl JobIndex {
         self.roles.handling(action).is_some()
     }
 
+    pub fn is_move(&self, action: &Name) -> bool {
+        self.roles.moves().contains(action)
+    }
+
+    /// Whether a fact says where a robot is, which is no job.
+    pub fn is_position(&self, fact: &GroundAtom) -> bool {
+        self.roles.is_position(&fact.predicate) && self.load(fact).is_none()
+    }
+
     /// Such as `wash panel1` or `carry fuse1`. It is the fact itself unless one action achieves that.
     pub fn name(&self, fact: &GroundAtom) -> String {
         let actions =
             BTreeSet::from_iter(self.achievers(fact).map(|(achiever, _)| written(&achiever.action)));
         match (self.load(fact), actions.first()) {
-            _ if self.roles.is_position(&fact.predicate) && self.load(fact).is_none() => fact.to_string(),
+            _ if self.is_position(fact) => fact.to_string(),
             (Some(load), _) => format!("carry {load}"),
             (None, Some(&verb)) if actions.len() == 1 => {
                 Vec::from_iter([verb].into_iter().chain(fact.args.iter().map(Name::as_str))).join(" ")
@@ -153,7 +162,7 @@ impl JobIndex {
     pub fn deadline(&self, fact: &GroundAtom, state: &WorldState, now: f64) -> Option<Deadline> {
         let mut latest: Option<Deadline> = None;
         for (achiever, bound) in self.achievers(fact) {
-            let work = achiever.duration.as_ref().and_then(|duration| value(duration, &bound, state));
+            let work = achiever.duration.as_ref().and_then(|duration| value(duration, &bound, &[state]));
             let closes = |(atom, holds, lasts): &(Atom, bool, bool)| {
                 let window = ground(&atom.predicate, &atom.args, &bound)?;
                 let &(time, _) = self.last_changes.get(&window).filter(|(_, last)| last != holds)?;
@@ -221,10 +230,15 @@ fn fixed_duration(durative: Option<&DurativeAction>, changed: &BTreeSet<Name>) -
     bound.value.functions().iter().all(|term| !changed.contains(&term.function)).then(|| bound.value.clone())
 }
 
-/// `None` if the expression has a parameter that is not bound.
-fn value(expression: &NumericExpr, bound: &BTreeMap<&Name, &Name>, state: &WorldState) -> Option<f64> {
+/// `None` if the expression has a parameter that is not bound, or a function that none of the states has.
+pub(super) fn value(
+    expression: &NumericExpr,
+    bound: &BTreeMap<&Name, &Name>,
+    states: &[&WorldState],
+) -> Option<f64> {
     let expression = expression.substitute(&|term| {
-        let value = state.values.get(&ground(&term.function, &term.args, bound)?)?;
+        let term = ground(&term.function, &term.args, bound)?;
+        let value = states.iter().find_map(|state| state.values.get(&term))?;
         Some(NumericExpr::Number(Decimal(value.to_string())))
     });
     let metric = expression.functions().is_empty().then_some(Metric { minimize: true, expression })?;

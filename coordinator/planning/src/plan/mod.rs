@@ -25,6 +25,7 @@ pub(crate) mod footprint;
 pub mod given;
 pub mod goal_facts;
 pub(crate) mod guards;
+pub(crate) mod inability;
 pub mod job_index;
 pub mod job_list;
 pub(crate) mod jobs;

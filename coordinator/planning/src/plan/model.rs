@@ -188,6 +188,12 @@ impl Model {
         self.members.get(name).copied()
     }
 
+    /// Whether the working hours of some robot end.
+    pub(crate) fn has_shifts(&self) -> bool {
+        let is_of_robot = |fact: &GroundAtom| matches!(&fact.args[..], [only] if self.member(only).is_some());
+        self.timing.literals.iter().any(|timed| !timed.holds && is_of_robot(&timed.atom))
+    }
+
     pub(crate) fn is_move(&self, act: &GroundAct) -> bool {
         self.roles.moves().contains(&act.action)
     }

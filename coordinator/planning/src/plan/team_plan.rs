@@ -45,7 +45,7 @@ impl Jobs {
 }
 
 /// A package is done when its member has done so many steps.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PackageEnd {
     /// The sub-tasks it serves, by index.
     pub subgoals: Vec<usize>,
@@ -55,6 +55,9 @@ pub struct PackageEnd {
     pub done: StepIndex,
     /// Whether the package has no steps of its own, since nothing was left to do for it.
     pub idle: bool,
+    /// The sub-task after which it tidies up. `subgoals` may have a later one, whose end waits for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restores: Option<usize>,
 }
 
 /// A step on the timeline.

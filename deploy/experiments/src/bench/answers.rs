@@ -4,7 +4,7 @@
 use std::fmt;
 
 use lamma_lm::Spent;
-use lamma_team::run::account::Account;
+use lamma_team::run::model_usage::ModelUsage;
 use serde_json::{Value, json};
 
 use crate::bench::finished::Finished;
@@ -27,7 +27,7 @@ const MODULES: [(&str, &str); 8] = [
 #[derive(Clone, Debug)]
 pub struct Answers {
     /// The model's usage, summed over all tasks.
-    all: Account,
+    all: ModelUsage,
     /// Tasks that it answered.
     answered: usize,
     /// Tasks that it was to answer.
@@ -39,7 +39,7 @@ pub struct Answers {
 impl Answers {
     /// Sums the chat model's usage over these tasks. `name` is its name if no task has a record of it.
     pub fn of(finished: &[Finished], name: &str, fall_back: bool) -> Answers {
-        let mut all = Account { name: name.to_string(), ..Account::default() };
+        let mut all = ModelUsage { name: name.to_string(), ..ModelUsage::default() };
         for account in finished.iter().filter_map(|f| f.model.as_ref()) {
             all.usage += account.usage;
             account.ledger.questions.iter().for_each(|(name, spent)| all.ledger.book(name, *spent));
@@ -47,7 +47,7 @@ impl Answers {
             all.price = account.price;
             all.name.clone_from(&account.name);
         }
-        let answered = finished.iter().filter(|f| f.model.as_ref().is_some_and(Account::answered)).count();
+        let answered = finished.iter().filter(|f| f.model.as_ref().is_some_and(ModelUsage::answered)).count();
         Answers { all, answered, asked: finished.len(), fall_back }
     }
 
@@ -159,7 +159,7 @@ mod tests {
             let mut spent = Spent::default();
             spent.usage.questions = 2;
             spent.usage.answered = 1;
-            let mut all = Account::default();
+            let mut all = ModelUsage::default();
             all.ledger.book(question, spent);
             Answers { all, answered: 1, asked: 2, fall_back: false }.to_string()
         };

@@ -1,7 +1,7 @@
 //! What came of one task of a suite.
 
 use lamma_planning::mission::result::{Deviation, OutcomeKind, RunResult};
-use lamma_team::run::account::Account;
+use lamma_team::run::model_usage::ModelUsage;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -19,7 +19,7 @@ pub struct Finished {
     /// As the contract prints it.
     pub json: Value,
     /// What the chat model did, where one was asked.
-    pub model: Option<Account>,
+    pub model: Option<ModelUsage>,
     /// What the released evaluator would say, where it was asked for.
     pub compat: Option<Compat>,
 }

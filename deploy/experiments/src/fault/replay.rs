@@ -124,7 +124,7 @@ impl<'a> Replay<'a> {
                 Some(ended) => ended.and_then(|()| self.is_consistent()),
                 None => self.step(applied, None),
             },
-            Entry::Epoch { epoch, lost } => {
+            Entry::Epoch { epoch, lost, .. } => {
                 if *epoch <= self.epoch {
                     return Err(format!("EPOCH-MONOTONE: epoch {epoch} follows {}", self.epoch));
                 }

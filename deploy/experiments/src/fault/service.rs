@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_planning::mission::Subjects;
 use lamma_planning::mission::result::RunResult;
 use lamma_planning::mission::understand::MissionSpec;
-use lamma_protocol::record::Line;
 use lamma_protocol::timing::Time;
+use lamma_team::account::RunAccount;
 use lamma_team::error::Failure;
 use lamma_team::inject::Arrivals;
 use lamma_team::run::spec::RunSpec;
@@ -20,24 +20,16 @@ pub(super) struct EndedRun<'a> {
     pub spec: &'a RunSpec,
     pub world: &'a World,
     pub result: &'a RunResult,
-    pub lines: &'a [Line],
+    pub account: &'a RunAccount,
     pub mission: &'a MissionSpec,
     pub parts: &'a [Part],
     pub optional: &'a [Part],
 }
 
 impl<'a> EndedRun<'a> {
-    pub fn of(trial: &'a Trial) -> Self {
-        let Trial { spec, world, result, story, mission, audit, .. } = trial;
-        EndedRun {
-            spec,
-            world,
-            result,
-            lines: &story.lines,
-            mission,
-            parts: &audit.parts,
-            optional: &audit.optional,
-        }
+    pub fn of(trial: &'a Trial, account: &'a RunAccount) -> Self {
+        let Trial { spec, world, result, mission, audit, .. } = trial;
+        EndedRun { spec, world, result, account, mission, parts: &audit.parts, optional: &audit.optional }
     }
 }
 

@@ -10,6 +10,7 @@ use lamma_planner::{Interpreter, WorldState};
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::record::{Change, Entry};
+use lamma_team::account::{History, RunAccount};
 use lamma_team::error::Failure;
 use lamma_team::inject::RunLog;
 use lamma_team::launch::Launched;
@@ -36,8 +37,8 @@ pub struct SingleRunMeasures {
 }
 
 impl SingleRunMeasures {
-    /// Reads the event log of a run that has ended.
-    pub fn of(spec: &RunSpec, world: &World, launched: &Launched) -> Result<Self, Failure> {
+    /// Reads the event log of a run that has ended, and gives its account too.
+    pub fn of(spec: &RunSpec, world: &World, launched: &Launched) -> Result<(Self, RunAccount), Failure> {
         let (result, folder) = (&launched.result, &launched.folder);
         let log = RunLog::read(folder, &spec.source.names())
             .map_err(|e| Failure::io("read the record in", folder, &e))?;
@@ -46,12 +47,14 @@ impl SingleRunMeasures {
         let optional = optional_facts(spec, world, mission);
         let (parts, optional) = &parts(replay, mission, &optional, &log).map_err(Failure::fault)?;
         let is_completed = result.outcome == OutcomeKind::Success;
-        let run = EndedRun { spec, world, result, lines: &log.lines, mission, parts, optional };
-        Ok(SingleRunMeasures {
-            makespan: is_completed.then_some(result.plan.makespan),
-            steps: step_ends(&log.lines).len(),
-            further: RunMeasures::of(&run, is_completed, folder)?,
-        })
+        let steps = step_ends(&log.lines).len();
+        let account = RunAccount::of(&History::of(log.lines));
+        let run = EndedRun { spec, world, result, account: &account, mission, parts, optional };
+        let further = RunMeasures::of(&run, is_completed, folder)?;
+        Ok((
+            SingleRunMeasures { makespan: is_completed.then_some(result.plan.makespan), steps, further },
+            account,
+        ))
     }
 
     /// The mean and the longest service time, if any goal was reached.

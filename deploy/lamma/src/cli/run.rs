@@ -6,7 +6,7 @@ use clap::builder::ArgPredicate;
 use clap::{Arg, Args};
 use lamma_team::Transport;
 use lamma_team::fault::LONGEST_OUTAGE;
-use lamma_team::run::account::Price;
+use lamma_team::run::model_usage::Price;
 use lamma_team::run::world::Privacy;
 
 use super::choice::{CombinerArg, Format, seconds};

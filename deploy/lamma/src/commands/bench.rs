@@ -22,7 +22,7 @@ use lamma_experiments::{each_run, is_worth_repeating, measured, repeat_stored};
 use lamma_planning::mission::result::{Deviation, OutcomeKind, RunResult};
 use lamma_protocol::counted;
 use lamma_team::error::Failure;
-use lamma_team::run::account::Account;
+use lamma_team::run::model_usage::ModelUsage;
 use lamma_team::run::spec::Allocator;
 use lamma_team::run::world::World;
 use lamma_team::text::plain;
@@ -109,7 +109,7 @@ fn run_all(
 ) -> Result<Batch<Finished>, Failure> {
     let names: Vec<String> = suite.entries.iter().map(|entry| entry.task.id.clone()).collect();
     let run = |index: usize, budget| run_one(args, variant, folder, index, &suite.entries[index], budget);
-    let used = |f: &Finished| f.model.as_ref().map_or(0, Account::tokens);
+    let used = |f: &Finished| f.model.as_ref().map_or(0, ModelUsage::tokens);
     let work = |index: usize| match purse {
         Some(purse) => purse.share(|tokens| run(index, Some(tokens)), used),
         None => run(index, None),
@@ -187,7 +187,7 @@ fn run_one(
             object.insert("set_aside".into(), json!(why));
         }
     }
-    Finished { index, result, json, model: Account::read(&folder), compat }
+    Finished { index, result, json, model: ModelUsage::read(&folder), compat }
 }
 
 /// The folder of a task's run: its id, if that is a name and no path.

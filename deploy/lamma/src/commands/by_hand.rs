@@ -10,6 +10,7 @@ use lamma_team::inject::evidence::injected;
 use lamma_team::json;
 use lamma_team::launch::{Launched, supervise_run};
 use lamma_team::record::Chronicle;
+use lamma_team::run::labels::WrittenNames;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::team::host::Host;
 
@@ -32,7 +33,8 @@ pub fn see_through(
     let world = spec.world()?;
     let chronicle = Chronicle::begin(spec, &world, bus.name(), folder);
     let mut progress = Progress::new(format, spec, &world);
-    let (result, processes) = supervise_run(start()?, spec, &mut progress, &chronicle)?;
+    let (mut result, processes) = supervise_run(start()?, spec, &mut progress, &chronicle)?;
+    WrittenNames::of(&spec.source).show_in(&mut result);
     let is_brief = progress.is_brief(result.plan.actions.len());
     // This removes the bar.
     drop(progress);
@@ -40,11 +42,11 @@ pub fn see_through(
     let (folder, elapsed) = (folder.to_path_buf(), started.elapsed());
     let launched = Launched { result, processes, folder, elapsed, injected };
     let mut json = json::save(&launched, bus, spec.seed, &spec.lm.spec)?;
-    let service = add_measures(&mut json, spec, &world, &launched)?;
+    let findings = add_measures(&mut json, spec, &world, &launched)?;
     match format {
         Format::Json => say(serde_json::to_string(&json).map_err(Failure::fault)?),
-        Format::Text if is_brief => say_fitted(&summary(&launched, service)),
-        Format::Text => say_fitted(&ending(&launched, service, false)),
+        Format::Text if is_brief => say_fitted(&summary(&launched, &findings)),
+        Format::Text => say_fitted(&ending(&launched, &findings, false)),
     }
     Ok(exit::of(launched.result.outcome))
 }

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::run::labels::WrittenNames;
 use lamma_team::standing::{
     Alarm, Answer, Client, ClientError, HoldState, Metrics, MissionStatus, Objective, Overload, Pause,
     Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Submission, TeamDir, Times,
@@ -36,12 +37,15 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         ));
     }
     let format = command.client().format;
-    let mut client = Client::new(TeamDir::find(command.client().run.as_deref())?);
+    let team = TeamDir::find(command.client().run.as_deref())?;
+    let names =
+        &if format == Format::Text { WrittenNames::in_folder(team.path()) } else { WrittenNames::default() };
+    let mut client = Client::new(team);
     let request = match command {
-        ClientCommand::Submit { mission, .. } => return submit(&mut client, mission, format),
+        ClientCommand::Submit { mission, .. } => return submit(&mut client, mission, format, names),
         ClientCommand::Answer { id, answer, wait, .. } => {
             let mission = answer::send(&mut client, id, answer.join(" "))?;
-            return follow(&mut client, mission, wait, format);
+            return follow(&mut client, mission, wait, format, names);
         }
         ClientCommand::Status { id, .. } => Request::Status { id },
         ClientCommand::Cancel { id, .. } => Request::Cancel { id },
@@ -105,11 +109,11 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         (Format::Text, Request::Remove { name }) => say(format_args!("{} was removed", plain(&name))),
         (Format::Text, Request::PauseRobots(_)) => {
             if let Some(warning) = unconfirmed_holds(&answer) {
-                say(warning);
+                say(plain(&names.sentence(&warning)));
             }
-            print(&answer);
+            print(&answer, names);
         }
-        (Format::Text, _) => print(&answer),
+        (Format::Text, _) => print(&answer, names),
     }
     Ok(exit::SUCCESS)
 }
@@ -140,7 +144,12 @@ fn events(client: &mut Client, mut after: Option<u64>, follow: bool) -> Result<u
     }
 }
 
-fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, Failure> {
+fn submit(
+    client: &mut Client,
+    args: SubmitArgs,
+    format: Format,
+    names: &WrittenNames,
+) -> Result<u8, Failure> {
     let objective =
         args.goal.map_or(Objective::Instruction(args.instruction.unwrap_or_default()), Objective::Goal);
     let id = args.id.unwrap_or_else(fresh_id);
@@ -162,10 +171,10 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
     if args.deadline.is_some() && args.after.or(args.every).is_none() && args.times.is_none() {
         mission = once_planned(client, mission).map_err(ClientError::failure)?;
         if let Some(why) = mission.reason.as_ref().filter(|_| args.wait && mission.outcome.is_none()) {
-            eprintln!("note: {}", plain(why));
+            eprintln!("note: {}", plain(&names.sentence(why)));
         }
     }
-    follow(client, mission, args.wait, format)
+    follow(client, mission, args.wait, format, names)
 }
 
 /// Prints a mission once its instruction is read or, with `wait`, once it has an outcome. On a terminal, questions are
@@ -175,12 +184,13 @@ fn follow(
     mut mission: MissionStatus,
     wait: bool,
     format: Format,
+    names: &WrittenNames,
 ) -> Result<u8, Failure> {
     let id = mission.submission.id.clone();
     loop {
         let mut shown = String::new();
         let show = |mission: &MissionStatus| {
-            if std::mem::replace(&mut shown, describe(mission, 0)) != shown {
+            if std::mem::replace(&mut shown, describe(mission, 0, names)) != shown {
                 eprintln!("{shown}");
             }
         };
@@ -193,7 +203,7 @@ fn follow(
     }
     match format {
         Format::Json => say(json!(mission)),
-        Format::Text => say(describe(&mission, 0)),
+        Format::Text => say(describe(&mission, 0, names)),
     }
     Ok(mission.outcome.filter(|_| wait).map_or(exit::SUCCESS, exit::of))
 }
@@ -210,17 +220,17 @@ fn once_planned(client: &mut Client, mut mission: MissionStatus) -> Result<Missi
     Ok(mission)
 }
 
-fn describe(mission: &MissionStatus, width: usize) -> String {
+fn describe(mission: &MissionStatus, width: usize, names: &WrittenNames) -> String {
     let (id, state) = (&mission.submission.id, mission.state);
     let mut text = format!("{id:width$}  {state:10}  {}", plain(mission.submission.objective.text()));
     if !mission.robots.is_empty() {
-        text += &format!("  [{}]", mission.robots.join(", "));
+        let robots = Vec::from_iter(mission.robots.iter().map(|robot| names.name(robot)));
+        text += &format!("  [{}]", plain(&robots.join(", ")));
     }
     let read_back = mission.read_back.as_ref().map(|text| format!("understood: {text}"));
-    for line in
-        read_back.iter().chain(&mission.reason).chain(&mission.assumptions).chain(&answer::offer(mission))
-    {
-        text += &format!("\n    {}", plain(line));
+    let sentences = read_back.iter().chain(&mission.reason).chain(&mission.assumptions);
+    for line in sentences.map(|sentence| names.sentence(sentence)).chain(answer::offer(mission)) {
+        text += &format!("\n    {}", plain(&line));
     }
     for left in mission.tidy.iter().flat_map(|tidy| &tidy.left) {
         text += &format!("\n    not restored: {}: {}", plain(&left.fact), plain(&left.reason));
@@ -310,7 +320,7 @@ fn advice_if_overdue(robot: &RobotStatus) -> Option<String> {
     )))
 }
 
-fn print(answer: &Answer) {
+fn print(answer: &Answer, names: &WrittenNames) {
     if answer.paused {
         say("the team is paused");
     }
@@ -324,19 +334,22 @@ fn print(answer: &Answer) {
         say(format_args!("(use --format json to list {older} earlier missions)"));
     }
     let missions = &answer.missions[older..];
-    let names = missions.iter().map(|m| &m.submission.id).chain(answer.robots.iter().map(|r| &r.name));
-    let width = names.map(|name| name.chars().count()).max().unwrap_or(0);
-    missions.iter().for_each(|mission| say(describe(mission, width)));
+    let heads = missions.iter().map(|m| m.submission.id.as_str());
+    let heads = heads.chain(answer.robots.iter().map(|robot| names.name(&robot.name)));
+    let width = heads.map(|name| name.chars().count()).max().unwrap_or(0);
+    missions.iter().for_each(|mission| say(describe(mission, width, names)));
     if !missions.is_empty() && !answer.robots.is_empty() {
         say("");
     }
     for robot in &answer.robots {
         let attempt = robot.attempt.as_ref().map(|id| format!("attempt {id}"));
         let step = [&robot.step, &attempt].into_iter().flatten().map(|detail| plain(detail));
-        let details = Vec::from_iter(step.chain(details_of(robot)));
-        say(format!("{:width$}  {:10}  {}", robot.name, robot.state, details.join("; ")).trim_end());
+        let details =
+            Vec::from_iter(step.chain(details_of(robot).iter().map(|it| plain(&names.sentence(it)))));
+        say(format!("{:width$}  {:10}  {}", plain(names.name(&robot.name)), robot.state, details.join("; "))
+            .trim_end());
     }
-    answer.alarms.iter().map(describe_alarm).for_each(say);
+    answer.alarms.iter().for_each(|alarm| say(plain(&names.sentence(&describe_alarm(alarm)))));
     answer.robots.iter().filter_map(advice_if_overdue).for_each(say);
     if let Some(metrics) = answer.metrics.as_ref().filter(|_| !answer.missions.is_empty()) {
         say(format_args!("\n{}", describe_metrics(metrics)));

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use lamma_report::LiveReport;
 use lamma_report::look::find;
-use lamma_report::report::{newest, write};
+use lamma_report::report::{check_extension, newest, write};
 use lamma_team::error::Failure;
 use lamma_team::run::output::OutputFile;
 use lamma_team::{exit, record};
@@ -44,6 +44,7 @@ fn page_of_study(folder: &Path, out: Option<&Path>) -> Result<Option<PathBuf>, F
         return Ok(None);
     }
     let Some(out) = out else { return Ok(Some(page)) };
+    check_extension(out, false)?;
     let html = std::fs::read(&page).map_err(|e| Failure::unreadable(&page, &e))?;
     OutputFile::at(out).write(&html)?;
     Ok(Some(out.into()))

@@ -57,11 +57,11 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
     }
     let common = &args.common;
     let mut json = json::run(&launched, common.bus, common.seed, &common.lm);
-    let service = add_measures(&mut json, &spec, &world, &launched)?;
+    let findings = add_measures(&mut json, &spec, &world, &launched)?;
     match common.format {
-        Format::Text if is_brief => say_fitted(&summary(&launched, service)),
+        Format::Text if is_brief => say_fitted(&summary(&launched, &findings)),
         // The steps are what `solve` is asked for.
-        Format::Text => say_fitted(&ending(&launched, service, solve_only)),
+        Format::Text => say_fitted(&ending(&launched, &findings, solve_only)),
         Format::Json => say(serde_json::to_string(&json).map_err(Failure::fault)?),
     }
     if let Some(file) = plan_file {

@@ -1,5 +1,6 @@
 //! A run's progress and result as terminal text.
 
+mod faults;
 mod jobs;
 mod listing;
 pub mod progress;

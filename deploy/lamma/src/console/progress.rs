@@ -5,6 +5,7 @@ use std::io::IsTerminal;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish};
 use lamma_experiments::progress_style;
 use lamma_protocol::message::{Event, EventKind};
+use lamma_team::run::labels::WrittenNames;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::watch::Watcher;
@@ -25,6 +26,7 @@ const MOST_NOTES: usize = 4;
 pub struct Progress {
     lines: Box<dyn Watcher>,
     format: Format,
+    names: WrittenNames,
     /// The bar on a terminal, while it is the last line.
     bar: Option<ProgressBar>,
     verbose: bool,
@@ -48,6 +50,7 @@ impl Progress {
         Progress {
             lines: lines(format),
             format,
+            names: WrittenNames::of(&spec.source),
             bar: None,
             verbose: super::is_verbose(),
             large,
@@ -119,7 +122,9 @@ impl Watcher for Progress {
             }
             EventKind::Phase | EventKind::Progress | EventKind::Step { .. } => true,
         };
-        if is_shown {
+        if is_shown && matches!(event.kind, EventKind::Note | EventKind::Fault) {
+            self.print(event, event.kind.clone(), self.names.sentence(&event.text));
+        } else if is_shown {
             self.bar = None;
             self.lines.event(event);
         } else if event.kind == EventKind::Note && !std::mem::replace(&mut self.has_omitted_notes, true) {

@@ -7,6 +7,7 @@ use lamma_planning::mission::result::{ActionResult, OutcomeKind, Reference, RunR
 use lamma_planning::plan::given::GIVEN;
 use lamma_planning::plan::stages::who_planned;
 use lamma_protocol::counted;
+use lamma_protocol::timing::Rounding;
 use lamma_team::text::plain;
 
 use super::{is_verbose, jobs, question};
@@ -20,7 +21,7 @@ const METRICS: &str = "SR: success rate; GCR: share of goal facts reached; Exe: 
                        RU: robot utilisation (busy time of the reference plan / busy time); Eff: reference makespan / makespan";
 
 /// The whole text, with colours that the stream may strip. The steps are listed only `with_steps`.
-pub fn result(result: &RunResult, with_steps: bool) -> String {
+pub fn result(result: &RunResult, with_steps: bool, rounding: Rounding) -> String {
     let mut out = String::new();
     // Writing to a string does not fail.
     let _ = outcome(&mut out, result);
@@ -32,11 +33,11 @@ pub fn result(result: &RunResult, with_steps: bool) -> String {
     }
     let _ = readings(&mut out, result);
     if with_steps && !result.plan.actions.is_empty() {
-        let _ = timeline(&mut out, &result.plan.actions);
+        let _ = timeline(&mut out, &result.plan.actions, rounding);
         out.push('\n');
     }
     if result.outcome != OutcomeKind::NeedsClarification {
-        let _ = numbers(&mut out, result);
+        let _ = numbers(&mut out, result, rounding);
         let _ = if is_verbose() { measurements(&mut out, result) } else { total_time(&mut out, result) };
     }
     out
@@ -121,7 +122,7 @@ fn readings(out: &mut String, result: &RunResult) -> std::fmt::Result {
 }
 
 /// One row per robot with its steps, counted from 1 as everywhere, and the time step where it has waited for one.
-fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
+fn timeline(out: &mut String, actions: &[ActionResult], rounding: Rounding) -> std::fmt::Result {
     let mut robots: Vec<&str> = actions.iter().map(|a| a.robot.as_str()).collect();
     robots.sort_unstable();
     robots.dedup();
@@ -136,7 +137,7 @@ fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
         for (number, action) in (1..).zip(actions.iter().filter(|a| a.robot == robot)) {
             let mut step = format!("{number}:{}({})", action.action, action.args.join(", "));
             if !unit_steps {
-                write!(step, " [{}, {}]", thousandths(action.start), thousandths(action.end()))?;
+                write!(step, " [{}, {}]", rounding.time(action.start), rounding.time(action.end()))?;
             } else if action.start > free {
                 write!(step, " at {}", action.start + 1.0)?;
             }
@@ -151,16 +152,12 @@ fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
     Ok(())
 }
 
-pub(super) fn thousandths(number: f64) -> f64 {
-    (number * 1e3).round() / 1e3
-}
-
 fn is_proved_shortest(result: &RunResult) -> bool {
     result.outcome == OutcomeKind::Success && result.plan.makespan <= result.plan.makespan_lower_bound
 }
 
-fn bound(result: &RunResult) -> String {
-    let bound = result.plan.makespan_lower_bound;
+fn bound(result: &RunResult, rounding: Rounding) -> String {
+    let bound = rounding.bound(result.plan.makespan_lower_bound);
     match () {
         () if result.outcome != OutcomeKind::Success => String::new(),
         () if is_proved_shortest(result) => " (proved shortest)".into(),
@@ -178,7 +175,7 @@ fn against(reference: Reference) -> &'static str {
     }
 }
 
-fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
+fn numbers(out: &mut String, result: &RunResult, rounding: Rounding) -> std::fmt::Result {
     for (index, line) in jobs::lines(result).iter().enumerate() {
         writeln!(out, "{HEAD}{:8}{HEAD:#} {line}", if index == 0 { "result" } else { "" })?;
     }
@@ -187,11 +184,11 @@ fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
         out,
         "{HEAD}plan{HEAD:#}     {}, makespan {}{}",
         counted(plan.length, "step"),
-        thousandths(plan.makespan),
-        bound(result)
+        rounding.time(plan.makespan),
+        bound(result, rounding)
     )?;
     if let Some(cost) = result.plan.details.cost {
-        writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", thousandths(cost))?;
+        writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", (cost * 1e3).round() / 1e3)?;
     }
     let details = &result.plan.details;
     let who = details.allocator.as_deref().and_then(|allocator| match allocator {

@@ -4,38 +4,66 @@ use std::fmt::Write;
 
 use anstyle::Style;
 
+use lamma_protocol::timing::Rounding;
 use lamma_report::Replay;
+use lamma_team::account::RunAccount;
 use lamma_team::launch::Launched;
-use lamma_team::run::account::Account;
+use lamma_team::run::labels::WrittenNames;
+use lamma_team::run::model_usage::ModelUsage;
 use lamma_team::text::plain;
 
 use super::listing::{MOST_LISTED, first};
-use super::{is_verbose, show};
+use super::{faults, is_verbose, show};
 
 const HEAD: Style = Style::new().bold();
 const STEPS: &str = "the list of steps and more details";
 
+/// What the text of a run needs besides its result.
+pub struct Findings {
+    /// `None` without a whole event log.
+    pub account: Option<RunAccount>,
+    /// The mean and the longest service time, if goals have arrived over time.
+    pub service: Option<(f64, f64)>,
+    pub names: WrittenNames,
+    pub rounding: Rounding,
+}
+
 /// The outcome and figures, then what became of each injected fault.
-pub fn ending(launched: &Launched, service: Option<(f64, f64)>, with_steps: bool) -> String {
-    let mut out = show::result(&launched.result, with_steps || is_verbose()) + &service_line(service);
+pub fn ending(launched: &Launched, findings: &Findings, with_steps: bool) -> String {
+    let mut out = show::result(&launched.result, with_steps || is_verbose(), findings.rounding)
+        + &service_line(findings);
     // Writing to a string does not fail.
-    for fault in &launched.injected {
+    for (number, fault) in (1..).zip(&launched.injected) {
         let landed = if fault.landed { "" } else { "did not take effect: " };
-        let _ = writeln!(out, "{HEAD}fault{HEAD:#}    {}: {landed}{}", fault.fault, fault.proof);
+        let text = findings.names.sentence(&format!("{}: {landed}{}", fault.fault, fault.proof));
+        let _ = writeln!(out, "{HEAD}fault{HEAD:#}    {}", plain(&text));
+        let own = findings.account.iter().flat_map(|it| &it.faults).find(|it| it.number == Some(number));
+        for line in own.into_iter().flat_map(|own| faults::lines(own, findings.rounding)) {
+            let _ = writeln!(out, "         {}", plain(&line));
+        }
     }
-    if let Some(account) = Account::read(&launched.folder) {
+    out += &first_plan_line(findings);
+    if let Some(account) = ModelUsage::read(&launched.folder) {
         let _ = writeln!(out, "{HEAD}model{HEAD:#}    {account}");
     }
     out + &whereabouts(launched, if with_steps { "more details" } else { STEPS })
 }
 
 /// The mean and the longest service time of a run with arrivals.
-fn service_line(service: Option<(f64, f64)>) -> String {
-    let Some((mean, longest)) = service else { return String::new() };
-    let (mean, longest) = (show::thousandths(mean), show::thousandths(longest));
+fn service_line(findings: &Findings) -> String {
+    let Some((mean, longest)) = findings.service else { return String::new() };
+    let (mean, longest) = (findings.rounding.time(mean), findings.rounding.time(longest));
     format!(
         "{HEAD}service{HEAD:#}  mean time {mean}, longest {longest} (from a goal's arrival until it is reached)\n"
     )
+}
+
+/// The makespan that a run's faults have changed. Where jobs arrive, the first plan is for other work.
+fn first_plan_line(findings: &Findings) -> String {
+    let account = findings.account.as_ref().filter(|it| it.faults.iter().any(|fault| fault.landed));
+    let planned = account.and_then(|it| it.planned_end.filter(|end| Some(*end) != it.makespan));
+    let Some(planned) = planned.filter(|_| findings.service.is_none()) else { return String::new() };
+    format!("{HEAD}before{HEAD:#}   makespan {} in the first plan\n", findings.rounding.time(planned))
 }
 
 /// Where to find more, and what `-v` would add.
@@ -46,7 +74,7 @@ fn whereabouts(launched: &Launched, omitted: &str) -> String {
 }
 
 /// A large run on one screen: the outcome and figures, then the bottleneck and the faults. Writes the report that it points to.
-pub fn summary(launched: &Launched, service: Option<(f64, f64)>) -> String {
+pub fn summary(launched: &Launched, findings: &Findings) -> String {
     let replay = Replay::open(&launched.folder).ok();
     let mut brief = launched.result.clone();
 
@@ -59,10 +87,14 @@ pub fn summary(launched: &Launched, service: Option<(f64, f64)>) -> String {
         tidy.left[MOST_LISTED].fact = format!("{rest} more");
         tidy.left[MOST_LISTED].reason = "see result.json".into();
     }
-    let mut out = show::result(&brief, false) + &service_line(service);
+    let mut out = show::result(&brief, false, findings.rounding) + &service_line(findings);
     // Writing to a string does not fail.
     if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {
-        let _ = writeln!(out, "{HEAD}bottleneck{HEAD:#} {}", plain(&bottleneck.to_string()));
+        let _ = writeln!(
+            out,
+            "{HEAD}bottleneck{HEAD:#} {}",
+            plain(&findings.names.sentence(&bottleneck.to_string()))
+        );
     }
     let injected = launched.injected.iter().map(|fault| {
         let landed = if fault.landed { "" } else { " (did not take effect)" };
@@ -71,10 +103,15 @@ pub fn summary(launched: &Launched, service: Option<(f64, f64)>) -> String {
     let noticed = brief.faults.iter().map(|fault| fault.text.clone());
     for (title, faults) in [("injected", first(injected.collect())), ("faults", first(noticed.collect()))] {
         if !faults.is_empty() {
-            let _ = writeln!(out, "{HEAD}{title:8}{HEAD:#} {}", plain(&faults.join("; ")));
+            let _ = writeln!(
+                out,
+                "{HEAD}{title:8}{HEAD:#} {}",
+                plain(&findings.names.sentence(&faults.join("; ")))
+            );
         }
     }
-    if let Some(account) = Account::read(&launched.folder) {
+    out += &first_plan_line(findings);
+    if let Some(account) = ModelUsage::read(&launched.folder) {
         let _ = writeln!(out, "{HEAD}model{HEAD:#}    {account}");
     }
     let _ = match replay.map(|replay| replay.write_report()) {

@@ -1,5 +1,6 @@
 //! The record of a run and its report: what a person sees of it in a browser.
 
+mod account;
 mod attention;
 mod live;
 mod map;
@@ -155,7 +156,7 @@ fn the_documented_commands_show_a_report_with_a_fault_in_it() {
         "the command that repeats it: {trouble}"
     );
     assert!(browser.ask("document.querySelectorAll('.mark.lost').length").as_u64() == Some(1));
-    assert!(trouble.contains("at plan time 2 "), "the time of the player: {trouble}");
+    assert!(trouble.contains("Struck robot17 at 2."), "the time of the player: {trouble}");
     assert_eq!(pictures::chips(&mut browser, "lying"), ["Lettuce", "Tomato"]);
     assert_eq!(pictures::chips(&mut browser, "wanted"), ["Lettuce", "Tomato"]);
     pictures::assert_on_first_screen(&mut browser, &[".frame", ".chart", "#bottleneck", "#trouble"]);
@@ -233,10 +234,9 @@ fn answers(browser: &mut Browser, task: &Value, lines: &[Value]) -> usize {
     // Who did what when.
     let actions = task["plan"]["actions"].as_array().unwrap();
     let rows = browser.ask(
-        "[...document.querySelectorAll('#steps tbody tr')].map(r => [...r.cells].map(c => c.textContent))",
+        "[...document.querySelectorAll('#steps tbody tr')].filter(r => !r.querySelector('.no')).map(r => [...r.cells].map(c => c.textContent))",
     );
-    let rows = rows.as_array().cloned().unwrap_or_default();
-    let done: Vec<&Value> = rows.iter().filter(|row| row[0] != "–").collect();
+    let done = rows.as_array().cloned().unwrap_or_default();
     assert_eq!(done.len(), actions.len(), "{id}: each step has its row");
     for action in actions {
         let thing = action["args"][0].as_str().unwrap_or_default();
@@ -344,7 +344,7 @@ fn a_temporal_run_shows_durations_deadlines_and_numbers_and_exports_them() {
 
     let mut browser = Browser::start(&folder);
     browser.open(&report(&folder, "run"));
-    assert_eq!(browser.text("#deadlines"), "deadline: (open) ends at 40");
+    assert_eq!(browser.text("#deadlines"), "deliver a: due 40, done 10deliver b: due 40, done 30");
     assert_eq!(browser.text("#numbers figcaption"), "(charge a): 50 to 40\n(charge b): 20 to 10");
     let ratio = "{ const w = [...document.querySelectorAll('.done rect')].map(bar => bar.getBBox().width); \
                  Math.round(Math.max(...w) / Math.min(...w)) }";

@@ -1,8 +1,9 @@
 //! The steps of a run and what each had to wait for.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
-use lamma_protocol::record::{Entry, Gate, Line, Plan, PlannedStep, Robot, Task};
+use lamma_protocol::record::{Entry, Line, Robot, Task};
+use lamma_team::account::{History, Step, StepId};
 
 /// What was done in a run; of a run that stopped at the plan, what was planned.
 #[derive(Clone, Debug, Default)]
@@ -28,62 +29,56 @@ pub struct Deed {
     pub after: Vec<usize>,
 }
 
-/// A step by its plan, its robot and its number.
-type Key = (u64, String, u32);
+/// A step's id, times, action and arguments.
+type Listed<'a> = (StepId, (f64, f64), &'a String, &'a Vec<String>);
+
+/// The steps that were done or, if there are none, those of the last plan. They are sorted by when they began.
+fn listed(history: &History) -> Vec<Listed<'_>> {
+    let mut done = Vec::from_iter(history.steps.all.iter().filter(|step| step.is_done()));
+    // What began at the same time is kept in the order in which it was done, which no gate contradicts.
+    done.sort_by_key(|step| step.t);
+    let mut steps = Vec::new();
+    for Step { id, applied, .. } in done {
+        steps.push((*id, (applied.start, applied.end), &applied.action, &applied.args));
+    }
+    if steps.is_empty() {
+        for (id, step) in history.last_plan() {
+            steps.push((id, (step.start, step.start + step.duration), &step.action, &step.args));
+        }
+    }
+    steps.sort_by(|a, b| a.0.epoch.cmp(&b.0.epoch).then(a.1.0.total_cmp(&b.1.0)));
+    steps
+}
 
 impl Course {
     /// The course of the run with these lines.
     pub fn of(lines: impl IntoIterator<Item = Line>) -> Course {
-        let mut course = Course::default();
-        let mut plans: Vec<Plan> = Vec::new();
-        let mut done = Vec::new();
-        for line in lines {
-            match line.entry {
-                Entry::Task(task) => course.task = task,
-                Entry::Plan(plan) => plans.push(plan),
-                Entry::Applied(applied) => done.push(applied),
-                _ => {}
+        let (lines, mut course) = (Vec::from_iter(lines), Course::default());
+        for line in &lines {
+            if let Entry::Task(task) = &line.entry {
+                course.task = task.clone();
             }
         }
-        let mut steps: Vec<(Key, (f64, f64), &String, &Vec<String>)> = done
-            .iter()
-            .map(|a| ((a.epoch, a.robot.clone(), a.step), (a.start, a.end), &a.action, &a.args))
-            .collect();
-        if let (true, Some(plan)) = (steps.is_empty(), plans.last()) {
-            let key = |s: &PlannedStep| (plan.epoch, s.robot.clone(), s.step);
-            let planned = plan.steps.iter();
-            steps = planned.map(|s| (key(s), (s.start, s.start + s.duration), &s.action, &s.args)).collect();
-        }
-        // What began at the same time is kept in the order in which it was done, which no gate contradicts.
-        steps
-            .sort_by(|a, b| (a.0.0, a.1.0).partial_cmp(&(b.0.0, b.1.0)).unwrap_or(std::cmp::Ordering::Equal));
-        let key = |plan: &Plan, s: &PlannedStep| (plan.epoch, s.robot.clone(), s.step);
-        let waits: BTreeMap<Key, &[Gate]> = plans
-            .iter()
-            .flat_map(|plan| plan.steps.iter().map(move |s| (key(plan, s), s.after.as_slice())))
-            .collect();
-        let mut places: BTreeMap<Key, usize> = BTreeMap::new();
+        let history = History::of(lines);
+        let mut places: HashMap<StepId, usize> = HashMap::new();
         // The last step of each robot, with its plan.
-        let mut last: BTreeMap<String, (u64, usize)> = BTreeMap::new();
-        for (key, time, action, args) in steps {
+        let mut last: BTreeMap<usize, (u64, usize)> = BTreeMap::new();
+        for (id, time, action, args) in listed(&history) {
             let place = course.steps.len();
-            let (epoch, robot, _) = &key;
-            let gates = waits.get(&key).copied().unwrap_or_default();
-            let mut after: Vec<usize> = gates
-                .iter()
-                .filter_map(|gate| places.get(&(*epoch, gate.robot.clone(), gate.step)).copied())
-                .collect();
+            let gates = history.steps.gates(id, &history.names);
+            let mut after = Vec::from_iter(gates.filter_map(|gate| places.get(&gate).copied()));
             // A new plan begins where the one before had come to.
-            if last.get(robot).is_none_or(|(before, _)| before < epoch) {
-                let earlier = last.iter().filter(|(other, (before, _))| *other != robot && before < epoch);
+            if last.get(&id.robot).is_none_or(|(before, _)| *before < id.epoch) {
+                let earlier =
+                    last.iter().filter(|(other, (before, _))| **other != id.robot && *before < id.epoch);
                 after.extend(earlier.map(|(_, (_, place))| *place));
             }
             after.sort_unstable();
             after.dedup();
-            last.insert(robot.clone(), (*epoch, place));
-            let robot = course.place(robot);
+            last.insert(id.robot, (id.epoch, place));
+            let robot = course.place(&history.names.all()[id.robot]);
             course.steps.push(Deed { robot, action: action.clone(), args: args.clone(), time, after });
-            places.insert(key, place);
+            places.insert(id, place);
         }
         course
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use lamma_protocol::counted;
 use lamma_protocol::record::{Begin, Entry, Gate, Line};
+use lamma_team::account::{History, RunAccount, partners};
 use lamma_team::text::plain;
 
 use super::protobuf::Message;
@@ -31,12 +32,19 @@ const EXPLICIT: u64 = 3;
 pub fn trace(begin: &Begin, lines: impl Iterator<Item = Line>) -> Vec<u8> {
     let mut score = Score::default();
     score.track("coordinator");
-    let (mut about, mut end) = (None, 0);
+    let (mut about, mut end, lines) = (None, 0, Vec::from_iter(lines));
+    let history = History::of(lines.clone());
     for line in lines {
-        score.take(&line);
+        score.take(&line, &history);
         end = line.t;
         if let Entry::Task(asked) = &line.entry {
             about.get_or_insert_with(|| task(asked));
+        }
+    }
+    // The log has some injections only at its end. The account knows when they struck.
+    for event in RunAccount::of(&history).faults.into_iter().flat_map(|fault| fault.events) {
+        if let Entry::Injected(fault) = &event.entry {
+            score.remark(event.t, &event.entry, fault.target.as_deref().unwrap_or("coordinator"), "fault");
         }
     }
     score.finish(end);
@@ -107,7 +115,7 @@ impl Score {
         at
     }
 
-    fn take(&mut self, line: &Line) {
+    fn take(&mut self, line: &Line, history: &History) {
         match &line.entry {
             Entry::Task(about) => {
                 for robot in &about.team {
@@ -145,33 +153,34 @@ impl Score {
             Entry::Requested { .. } => {
                 self.lanes.entry(line.by.clone()).or_default().asked.get_or_insert(line.t);
             }
-            Entry::Applied(applied) => self.step(line.t, applied),
+            Entry::Applied(applied) => self.step(line.t, applied, history),
             Entry::Refused(refused) => {
                 self.lanes.entry(refused.robot.clone()).or_default().asked = None;
-                self.remark(line, &refused.robot, "refusal");
+                self.remark(line.t, &line.entry, &refused.robot, "refusal");
             }
             Entry::Happened { event, .. } => {
-                self.remark(line, event.before.as_deref().unwrap_or("world"), "event")
+                self.remark(line.t, &line.entry, event.before.as_deref().unwrap_or("world"), "event")
             }
-            Entry::Injected(fault) => {
-                self.remark(line, fault.target.as_deref().unwrap_or("coordinator"), "fault")
+            Entry::Died { name, .. } | Entry::Outage { member: name, .. } => {
+                self.remark(line.t, &line.entry, name, "fault")
             }
-            Entry::Died { name, .. } | Entry::Outage { member: name, .. } => self.remark(line, name, "fault"),
-            Entry::Lost { robot, .. } => self.remark(line, robot, "fault"),
-            Entry::Fault { .. } | Entry::Replanned { .. } => self.remark(line, "coordinator", "fault"),
+            Entry::Lost { robot, .. } => self.remark(line.t, &line.entry, robot, "fault"),
+            Entry::Fault { .. } | Entry::Replanned { .. } => {
+                self.remark(line.t, &line.entry, "coordinator", "fault")
+            }
             _ => {}
         }
     }
 
     /// A moment on somebody's track, in the words of the logs.
-    fn remark(&mut self, line: &Line, track: &str, category: &str) {
-        if let Some((_, text)) = sentence(&line.entry) {
-            self.event(line.t, track, Kind::Instant, category, &text);
+    fn remark(&mut self, t: u64, entry: &Entry, track: &str, category: &str) {
+        if let Some((_, text)) = sentence(entry) {
+            self.event(t, track, Kind::Instant, category, &text);
         }
     }
 
     /// A step, after what it had to wait for, with arrows to and from others.
-    fn step(&mut self, t: u64, applied: &lamma_protocol::record::Applied) {
+    fn step(&mut self, t: u64, applied: &lamma_protocol::record::Applied, history: &History) {
         let key = (applied.robot.clone(), applied.step);
         let gates = self.gates.get(&key).cloned().unwrap_or_default();
         let asked = self.lanes.entry(applied.robot.clone()).or_default().asked.take();
@@ -183,6 +192,10 @@ impl Score {
         }
         let from = asked.unwrap_or(t).min(t).max(open.unwrap_or(0));
         let name = act(&applied.action, &applied.args);
+        let own = history.names.find(&applied.robot).unwrap_or_default();
+        for partner in partners(&applied.args, own, &history.names) {
+            self.slice(&history.names.all()[partner], (from, t), "action", &name);
+        }
         let at = self.slice(&applied.robot, (from, t), "action", &name);
         let leaving = self.flows.get(&key).cloned().unwrap_or_default();
         let coming: Vec<u64> = gates

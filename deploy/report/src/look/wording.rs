@@ -51,8 +51,10 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
             let (added, deleted) = (change.added.len(), change.deleted.len());
             (Level::Debug, format!("{added} facts were added and {deleted} deleted during the run"))
         }
-        Entry::Epoch { epoch, lost } if lost.is_empty() => (Level::Debug, format!("epoch {epoch} started")),
-        Entry::Epoch { epoch, lost } => {
+        Entry::Epoch { epoch, lost, .. } if lost.is_empty() => {
+            (Level::Debug, format!("epoch {epoch} started"))
+        }
+        Entry::Epoch { epoch, lost, .. } => {
             (Level::Info, format!("epoch {epoch} started without {}", lost.join(", ")))
         }
         Entry::Ordered { order, count, .. } => (
@@ -75,8 +77,7 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
         Entry::Requested { step, .. } => (Level::Debug, format!("requests step {step}")),
         Entry::Applied(done) => (Level::Info, format!("{} {}", done.robot, act(&done.action, &done.args))),
         Entry::Refused(no) => {
-            let passes = matches!(no.cause.as_str(), "stale_epoch" | "too_early");
-            let level = if passes { Level::Debug } else { Level::Warn };
+            let level = if no.is_transient() { Level::Debug } else { Level::Warn };
             (level, format!("{} refused: {}: {}", no.robot, act(&no.action, &no.args), no.reason))
         }
         Entry::Happened { event, .. } => {
@@ -142,6 +143,7 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
             let until = end.map_or("on".into(), |end| format!("to {end}"));
             (Level::Warn, format!("{member} is silent from time {start} {until} ({})", cause.name()))
         }
+        Entry::Killed { robot, time } => (Level::Warn, format!("{robot} is killed at time {time}")),
         Entry::Detected { robot, time } => (Level::Warn, format!("{robot} counts as lost from time {time}")),
         Entry::Returned { robot, time } => (Level::Info, format!("{robot} returns at time {time}")),
         Entry::Removed { name } => (Level::Info, format!("{name} is removed")),
@@ -178,6 +180,7 @@ pub(crate) fn about(entry: &Entry) -> Vec<String> {
             vec![robot.clone()]
         }
         Entry::Outage { member: robot, .. }
+        | Entry::Killed { robot, .. }
         | Entry::Detected { robot, .. }
         | Entry::Returned { robot, .. } => vec![robot.clone()],
         Entry::Injected(fault) => Vec::from_iter(fault.target.clone()),

@@ -1,13 +1,13 @@
-//! Why a run took as long as it did: each robot's time, the use of resources and places, and the critical path.
+//! Why a run took as long as it did: the use of resources and places, and the critical path.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use lamma_protocol::is_channel;
+use lamma_team::account::{Activity, Delay, Kind, RobotAccount, RunAccount, SIMULTANEOUS, Step};
 
 use super::resources::Resource;
 use super::run::Run;
-use super::steps::{Delay, Kind, SIMULTANEOUS, Step};
 
 /// Resources and places that are listed.
 const MOST_LISTED: usize = 5;
@@ -90,13 +90,6 @@ fn percent(share: f64) -> String {
     format!("{:.0} %", 100.0 * share.max(0.0))
 }
 
-#[derive(Clone, Copy, Default)]
-pub(crate) struct RobotTime {
-    pub working: f64,
-    pub driving: f64,
-    pub waiting: f64,
-}
-
 /// Of a resource or a place.
 #[derive(Clone)]
 pub(crate) struct Usage {
@@ -110,7 +103,6 @@ pub(crate) struct Analysis {
     /// The logical time that the shares are of.
     pub span: f64,
     pub delays: Vec<Delay>,
-    pub robots: Vec<RobotTime>,
     /// The busiest, in order.
     pub resources: Vec<Usage>,
     pub places: Vec<Usage>,
@@ -120,8 +112,8 @@ pub(crate) struct Analysis {
 }
 
 impl Analysis {
-    pub fn of(run: &Run) -> Analysis {
-        let delays = run.steps.delays(&run.robot_names);
+    pub fn of(run: &Run, account: &RunAccount) -> Analysis {
+        let delays = run.history.steps.delays(&run.history.names);
         // Steps that end together are recorded in any order, which must not decide the critical path.
         let last = ended(run).max_by(|(_, a), (_, b)| {
             let by_robot = || (a.id.number, &b.applied.robot).cmp(&(b.id.number, &a.applied.robot));
@@ -130,19 +122,17 @@ impl Analysis {
         let mut path: Vec<usize> =
             std::iter::successors(last.map(|(index, _)| index), |at| delays[*at].cause).collect();
         path.reverse();
-        let now = run.steps.now();
         let resources = run.resources.all().map(|resource| Usage {
             name: resource.name.clone(),
             busy: union(resource.holds.iter().map(|hold| (hold.from, hold.to)).collect()),
             waits: waits_for(resource, &delays),
         });
         let (resources, places) = (resources.collect(), places(run, &delays));
-        let span = now - run.start();
-        let robots = robot_times(run, &delays);
-        let mut analysis = Analysis { span, delays, robots, resources, places, path, bottleneck: None };
+        let span = account.end - account.start;
+        let mut analysis = Analysis { span, delays, resources, places, path, bottleneck: None };
         if span > 0.0 {
-            let limit = analysis.critical_resource(run).or_else(|| analysis.waiting(run));
-            analysis.bottleneck = limit.or_else(|| analysis.critical_robot(run));
+            let limit = analysis.critical_resource(run).or_else(|| analysis.waiting(run, account));
+            analysis.bottleneck = limit.or_else(|| analysis.critical_robot(run, account));
         }
         analysis.resources = busiest(analysis.resources);
         analysis.places = busiest(analysis.places);
@@ -156,9 +146,9 @@ impl Analysis {
 
     /// The critical path in a sentence.
     pub(crate) fn path_summary(&self, run: &Run) -> String {
-        let steps = || self.path.iter().map(|index| &run.steps.all[*index]);
+        let steps = || self.path.iter().map(|index| &run.history.steps.all[*index]);
         let share = |kind: Kind| {
-            steps().filter(|step| step.kind == kind).map(Step::duration).sum::<f64>() / self.span
+            steps().filter(|step| step.kind == kind).map(Step::active_time).sum::<f64>() / self.span
         };
         let (channels, robots): (BTreeSet<&str>, BTreeSet<&str>) =
             steps().map(|step| step.applied.robot.as_str()).partition(|name| is_channel(name));
@@ -169,11 +159,7 @@ impl Analysis {
             Some(_) => format!("{} robots{equipment}", robots.len()),
         };
         let (driving, working) = (share(Kind::Driving), share(Kind::Working) + share(Kind::Aborted));
-        let parts = [
-            (driving, "driving"),
-            (working, "working"),
-            (1.0 - driving - working, "waiting for a scheduled time"),
-        ];
+        let parts = [(driving, "driving"), (working, "working"), (1.0 - driving - working, "waiting")];
         let parts: Vec<String> = parts
             .iter()
             .filter(|(share, _)| *share >= 0.01)
@@ -192,7 +178,8 @@ impl Analysis {
         let on_path: BTreeSet<usize> = self.path.iter().copied().collect();
         let shares = run.resources.all().filter_map(|resource| {
             let critical = || resource.holds.iter().filter(|hold| on_path.contains(&hold.step));
-            let robots: BTreeSet<usize> = critical().map(|hold| run.steps.all[hold.step].id.robot).collect();
+            let robots: BTreeSet<usize> =
+                critical().map(|hold| run.history.steps.all[hold.step].id.robot).collect();
             let share = critical().map(|hold| hold.to - hold.from).sum::<f64>() / self.span;
             (robots.len() > 1 && share >= CRITICAL_SHARE).then_some((resource, share))
         });
@@ -201,10 +188,9 @@ impl Analysis {
         Some(Bottleneck::Resource { name: resource.name.clone(), busy: busy / self.span })
     }
 
-    fn waiting(&self, run: &Run) -> Option<Bottleneck> {
-        let waiting: f64 = self.robots.iter().map(|time| time.waiting).sum();
-        let share =
-            waiting / self.robots.iter().map(|time| time.working + time.driving + time.waiting).sum::<f64>();
+    fn waiting(&self, run: &Run, account: &RunAccount) -> Option<Bottleneck> {
+        let waiting: f64 = account.robots.iter().map(|robot| robot.time(Activity::Waiting)).sum();
+        let share = waiting / (waiting + account.robots.iter().map(busy_time).sum::<f64>());
         let path_waits = self.path.iter().any(|index| self.delays[*index].waited > 0.0);
         (path_waits && share >= WAITING_SHARE)
             .then(|| Bottleneck::Waiting { share, longest: self.longest_wait(run) })
@@ -213,7 +199,7 @@ impl Analysis {
     /// What robots wait for longest, with its share of all their waits: a resource, a place, or a step that must come
     /// before one of their own.
     fn longest_wait(&self, run: &Run) -> Option<(String, f64)> {
-        let applied = |index: usize| &run.steps.all[index].applied;
+        let applied = |index: usize| &run.history.steps.all[index].applied;
         let is_wait = |index: &usize| self.delays[*index].waited > 0.0 && !is_channel(&applied(*index).robot);
         let waits = Vec::from_iter(ended(run).map(|(index, _)| index).filter(is_wait));
         let usages = || self.resources.iter().chain(&self.places);
@@ -234,49 +220,31 @@ impl Analysis {
         (waited > 0.0).then(|| (what, waited / self.waited(&waits)))
     }
 
-    fn critical_robot(&self, run: &Run) -> Option<Bottleneck> {
+    fn critical_robot(&self, run: &Run, account: &RunAccount) -> Option<Bottleneck> {
         let mut on_path: BTreeMap<usize, f64> = BTreeMap::new();
-        let names = run.robot_names.all();
-        let path = self.path.iter().map(|index| &run.steps.all[*index]);
+        let names = run.history.names.all();
+        let path = self.path.iter().map(|index| &run.history.steps.all[*index]);
         for step in path.filter(|step| !is_channel(&names[step.id.robot])) {
             *on_path.entry(step.id.robot).or_default() += step.duration();
         }
         let (robot, _) =
             on_path.into_iter().max_by(|a, b| a.1.total_cmp(&b.1).then(names[b.0].cmp(&names[a.0])))?;
-        let busy = |time: &RobotTime| (time.working + time.driving) / self.span;
+        let own = account.robots.iter().find(|it| it.member == robot)?;
+        let of_team: f64 = account.robots.iter().map(busy_time).sum();
         Some(Bottleneck::Robot {
-            name: run.robot_names.all()[robot].clone(),
-            busy: busy(&self.robots[robot]),
-            team_busy: self.robots.iter().map(busy).sum::<f64>()
-                / names.iter().filter(|name| !is_channel(name)).count() as f64,
+            name: own.name.clone(),
+            busy: busy_time(own) / self.span,
+            team_busy: of_team / self.span / account.robots.len() as f64,
         })
     }
 }
 
-fn ended(run: &Run) -> impl Iterator<Item = (usize, &Step)> {
-    run.steps.all.iter().enumerate().filter(|(_, step)| step.kind != Kind::Open)
+fn busy_time(robot: &RobotAccount) -> f64 {
+    robot.time(Activity::Working) + robot.time(Activity::Driving)
 }
 
-fn robot_times(run: &Run, delays: &[Delay]) -> Vec<RobotTime> {
-    let mut times = vec![RobotTime::default(); run.robots.len()];
-    // Time in other robots' steps since the robot's own last one: it was not waiting then.
-    let mut helped = vec![0.0; run.robots.len()];
-    for (index, step) in ended(run) {
-        let actor = step.id.robot;
-        if is_channel(&run.robot_names.all()[actor]) {
-            continue;
-        }
-        times[actor].waiting += (delays[index].waited - std::mem::take(&mut helped[actor])).max(0.0);
-        let partners = step.applied.args.iter().filter_map(|arg| run.robot_names.find(arg));
-        for robot in partners.chain([actor]).collect::<BTreeSet<usize>>() {
-            match step.kind {
-                Kind::Driving => times[robot].driving += step.duration(),
-                _ => times[robot].working += step.duration(),
-            }
-            helped[robot] += if robot == actor { 0.0 } else { step.duration() };
-        }
-    }
-    times
+fn ended(run: &Run) -> impl Iterator<Item = (usize, &Step)> {
+    run.history.steps.all.iter().enumerate().filter(|(_, step)| step.kind != Kind::Open)
 }
 
 fn waits_for(resource: &Resource, delays: &[Delay]) -> Vec<usize> {
@@ -289,14 +257,16 @@ fn waits_for(resource: &Resource, delays: &[Delay]) -> Vec<usize> {
 fn places(run: &Run, delays: &[Delay]) -> Vec<Usage> {
     let Some(motion) = &run.motion else { return Vec::new() };
     let mut steps: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-    for (index, step) in ended(run) {
-        if let Some(place) = step.place {
+    for (index, _) in ended(run) {
+        if let Some(place) = run.whereabouts[index].place {
             steps.entry(place).or_default().push(index);
         }
     }
-    let interval = |index: &usize| (run.steps.all[*index].applied.start, run.steps.all[*index].applied.end);
+    let interval = |index: &usize| {
+        (run.history.steps.all[*index].applied.start, run.history.steps.all[*index].applied.end)
+    };
     let follows_at = |index: usize, place: usize| {
-        let cause = delays[index].cause.map(|cause| &run.steps.all[cause]);
+        let cause = delays[index].cause.map(|cause| run.whereabouts[cause]);
         cause.is_some_and(|cause| [cause.origin, cause.place].contains(&Some(place)))
     };
     let usage = |(place, steps): (usize, Vec<usize>)| Usage {

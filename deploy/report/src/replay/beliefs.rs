@@ -1,9 +1,9 @@
 //! What the team believed of hidden predicates over time, beside the truth.
 
 use lamma_protocol::record::Change;
+use lamma_team::account::{Names, words};
 
 use super::facts::Facts;
-use super::names::{Names, words};
 
 #[derive(Default)]
 pub(crate) struct Beliefs {

@@ -1,8 +1,8 @@
 //! When each object on the map counts as delivered: it is where a goal has asked for it, and no goal about it is open.
 
-use super::facts::Spans;
+use lamma_team::account::{Spans, words};
+
 use super::motion::Motion;
-use super::names::words;
 use super::run::Run;
 
 /// For each of `motion.things`.
@@ -18,7 +18,7 @@ pub(crate) fn deliveries(run: &Run, motion: &Motion) -> Vec<Spans> {
                 otherwise_reached[thing].push(run.facts.held_on_request(goal));
             }
         }
-        let located = motion.relation(&goal.fact, &run.robot_names).and_then(|(name, _)| find(name));
+        let located = motion.relation(&goal.fact, &run.history.names).and_then(|(name, _)| find(name));
         if let Some(thing) = located.filter(|_| goal.positive) {
             reached[thing].push(run.facts.held_on_request(goal));
         }

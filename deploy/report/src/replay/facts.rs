@@ -5,72 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::Condition;
 use lamma_pddl::parse_condition;
 use lamma_protocol::record::{Change, Understood};
-
-use super::names::{Names, words};
-
-/// An interval of logical time.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Span {
-    pub from: f64,
-    /// `None` while it lasts.
-    pub to: Option<f64>,
-}
-
-/// The times at which something was the case, in order.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Spans(pub Vec<Span>);
-
-impl Spans {
-    pub fn between(from: f64, to: Option<f64>) -> Spans {
-        Spans(vec![Span { from, to }])
-    }
-
-    /// The times at which something holds that changes only at `changes`.
-    pub(crate) fn wherever(changes: impl Iterator<Item = f64>, holds: impl Fn(f64) -> bool) -> Spans {
-        let mut times = Vec::from_iter(changes);
-        times.sort_by(f64::total_cmp);
-        let mut spans = Spans::default();
-        for time in times {
-            spans.set(time, holds(time));
-        }
-        spans
-    }
-
-    pub(crate) fn lasts(&self) -> bool {
-        self.0.last().is_some_and(|span| span.to.is_none())
-    }
-
-    pub fn set(&mut self, time: f64, holds: bool) {
-        match self.0.last_mut() {
-            Some(Span { from, to: to @ None }) if !holds => *to = Some(time.max(*from)),
-            Some(Span { to: None, .. }) => {}
-            _ if holds => self.0.push(Span { from: time, to: None }),
-            _ => {}
-        }
-    }
-
-    pub fn contains(&self, time: f64) -> bool {
-        self.after(time).first().is_some_and(|span| span.from <= time)
-    }
-
-    /// The spans that have not ended by this time.
-    fn after(&self, time: f64) -> &[Span] {
-        &self.0[self.0.partition_point(|span| span.to.is_some_and(|to| to <= time))..]
-    }
-
-    /// The spans that overlap one of `other`.
-    pub(crate) fn overlapping(&self, other: &Spans) -> Spans {
-        let overlapping = other.0.iter().flat_map(|&Span { from, to }| {
-            self.after(from).iter().take_while(move |span| to.is_none_or(|to| span.from < to))
-        });
-        Spans(overlapping.copied().collect())
-    }
-
-    /// When it begins or ends.
-    pub fn changes(&self) -> impl Iterator<Item = f64> + '_ {
-        self.0.iter().flat_map(|span| [Some(span.from), span.to]).flatten()
-    }
-}
+use lamma_team::account::{Names, Span, Spans, words};
 
 /// A literal of the goal.
 pub(crate) struct Goal {

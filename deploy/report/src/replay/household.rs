@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use lamma_protocol::record::{Applied, Room};
+use lamma_team::account::words;
 
 use super::layout::{Point, distance};
 use super::motion::{Motion, Move, Predicates};
-use super::names::words;
 use super::site::Site;
 
 /// Where robots start and dropped things lie.

@@ -6,10 +6,9 @@ use std::path::Path;
 
 use lamma_protocol::is_channel;
 use lamma_protocol::record::{Subtask, Understood};
+use lamma_team::account::Steps;
 use serde::Serialize;
 use serde_json::{Value, json};
-
-use super::steps::Steps;
 
 /// Rows of the table, for missions that succeeded and for the others.
 const MOST_DONE: usize = 200;
@@ -77,10 +76,6 @@ impl Missions {
     pub(crate) fn wanted_after(&mut self, status: &Value) -> Option<Understood> {
         let is_given_up = status["state"] == "cancelled" || status["state"] == "failed";
         is_given_up.then(|| self.wanted(Understood::default()))
-    }
-
-    pub(crate) fn exist(&self) -> bool {
-        !self.by_id.is_empty()
     }
 
     pub(crate) fn any_open(&self) -> bool {

@@ -8,14 +8,12 @@ mod household;
 pub(crate) mod layout;
 pub(crate) mod missions;
 pub(crate) mod motion;
-pub(crate) mod names;
 mod notes;
 pub(crate) mod progress;
 mod resources;
 mod restrictions;
 pub(crate) mod run;
 pub(crate) mod site;
-pub(crate) mod steps;
 pub(crate) mod subjects;
 pub(crate) mod ways;
 
@@ -23,10 +21,10 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use lamma_protocol::record::{Begin, RawLine};
+use lamma_team::account::RunAccount;
 use lamma_team::error::Failure;
 use lamma_team::record::LogReader;
 use lamma_team::run::labels::WrittenNames;
-use lamma_team::run::spec::RunSpec;
 
 use self::analysis::{Analysis, Bottleneck};
 use self::missions::Missions;
@@ -50,9 +48,8 @@ impl Replay {
         let run = Run::with_missions(Missions::archived(folder));
         let mut log = LogReader::open(folder).map_err(|e| Failure::unreadable(folder, &e))?;
         let lines = log.read_with_rotated().map_err(|e| Failure::unreadable(folder, &e))?;
-        let written = RunSpec::read(folder).map(|spec| WrittenNames::of(&spec.source).in_sentences());
-        let mut replay =
-            Replay { folder: folder.into(), log, begin, run, written: written.unwrap_or_default() };
+        let written = WrittenNames::in_folder(folder).in_sentences();
+        let mut replay = Replay { folder: folder.into(), log, begin, run, written };
         replay.learn(lines);
         Ok(replay)
     }
@@ -81,6 +78,6 @@ impl Replay {
 
     /// What limited the makespan most; `None` if no step took any time.
     pub fn bottleneck(&self) -> Option<Bottleneck> {
-        Analysis::of(&self.run).bottleneck
+        Analysis::of(&self.run, &RunAccount::of(&self.run.history)).bottleneck
     }
 }

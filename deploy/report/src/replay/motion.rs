@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use lamma_protocol::record::Change;
+use lamma_team::account::{Names, words};
 
 use super::layout::Point;
-use super::names::{Names, words};
 use super::site::Site;
 use super::ways::Floor;
 

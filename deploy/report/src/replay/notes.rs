@@ -1,12 +1,11 @@
 //! The lines that the page shows as text. Each kind has a limit, and all lines are counted.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use lamma_protocol::record::Plan;
-use serde_json::{Value, json};
+use serde_json::Value;
 
-/// Of each kind of failure.
-const MOST_FAILURES: usize = 2_000;
+/// Of arrivals, deviations and replans.
+const MOST_EVENTS: usize = 2_000;
 /// Of other lines, and of the items of a list.
 const MOST_OTHERS: usize = 200;
 const MOST_BIDS: usize = 8;
@@ -20,21 +19,12 @@ pub(crate) struct Notes {
 }
 
 impl Notes {
-    pub fn count(&mut self, kind: &str) -> usize {
+    /// `line` is asked for only if there is room for it.
+    pub fn add(&mut self, kind: &str, line: impl FnOnce() -> Option<Value>) {
+        let most = if matches!(kind, "awarded" | "model" | "stage") { MOST_OTHERS } else { MOST_EVENTS };
         let count = self.counts.entry(kind.into()).or_default();
         *count += 1;
-        *count
-    }
-
-    pub fn add(&mut self, mut line: Value) {
-        let kind = kind_of(&line);
-        let most = match kind.as_str() {
-            "awarded" | "plan" | "model" | "stage" => MOST_OTHERS,
-            _ => MOST_FAILURES,
-        };
-        if self.count(&kind) > most {
-            return;
-        }
+        let Some(mut line) = (*count <= most).then(line).flatten() else { return };
         if kind == "awarded" {
             if let Some(bids) = line["bids"].as_array_mut() {
                 bids.sort_by_key(|bid| bid["cost"].as_u64());
@@ -47,28 +37,13 @@ impl Notes {
         self.lines.push(line);
     }
 
-    /// Notes which robots work on each sub-task.
-    pub(crate) fn add_plan(&mut self, t: u64, plan: &Plan) {
-        let mut robots: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-        for step in &plan.steps {
-            for subtask in &step.subtasks {
-                robots.entry(subtask).or_default().insert(&step.robot);
-            }
-        }
-        let robots: BTreeMap<_, _> = robots.into_iter().take(MOST_OTHERS).collect();
-        self.add(json!({"t": t, "kind": "plan", "robots": robots}));
-    }
-
     pub(crate) fn replace(&mut self, mut line: Value) {
         truncate(&mut line, "team", 0);
+        truncate(&mut line, "jobs", 0);
         let lists = ["subtasks", "added", "deleted", "literals"];
         line["left_out"] =
             lists.map(|list| truncate(&mut line, list, MOST_OTHERS)).iter().sum::<usize>().into();
         self.latest.insert(kind_of(&line), line);
-    }
-
-    pub fn has(&self, kind: &str) -> bool {
-        self.latest.contains_key(kind)
     }
 
     pub fn remove(&mut self, kind: &str) {

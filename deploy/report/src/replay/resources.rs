@@ -4,8 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_protocol::record::Change;
-
-use super::names::{Names, words};
+use lamma_team::account::{Names, words};
 
 /// Parts of a predicate's name that tell the state of a resource, and not what it is.
 const STATE_WORDS: [&str; 12] =

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use lamma_protocol::record::MapEntry;
+use lamma_team::account::Names;
 use serde::Serialize;
 
 use super::layout::{Point, distance, layout};
-use super::names::Names;
 
 #[derive(Default)]
 pub(crate) struct Site {

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use lamma_team::account::{Spans, words};
+
 use super::beliefs::Beliefs;
-use super::facts::Spans;
-use super::names::words;
+
 use super::run::Run;
 
 /// The places of one object, or one other hidden fact.
@@ -38,7 +39,7 @@ pub(crate) fn subjects(run: &Run) -> Vec<Subject<'_>> {
     let texts = BTreeMap::from_iter(hidden.map(|text| (text.to_lowercase(), text)));
     let mut subjects: BTreeMap<String, Subject<'_>> = BTreeMap::new();
     for text in texts.into_values() {
-        let placing = run.motion.as_ref().and_then(|motion| motion.placing(text, &run.robot_names));
+        let placing = run.motion.as_ref().and_then(|motion| motion.placing(text, &run.history.names));
         let name = placing.map_or(text.to_owned(), |(thing, _)| format!("{} of {thing}", words(text).0));
         let subject = subjects.entry(name.to_lowercase()).or_insert(Subject { name, facts: Vec::new() });
         subject.facts.push(HiddenFact {

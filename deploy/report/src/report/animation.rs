@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use lamma_protocol::{counted, is_channel};
+use lamma_team::account::{Spans, words};
 
 use crate::replay::deliveries::deliveries;
-use crate::replay::facts::Spans;
+
 use crate::replay::layout::{Point, distance};
 use crate::replay::motion::{Holder, Motion, Thing};
-use crate::replay::names::words;
 use crate::replay::progress::{Target, targets};
 use crate::replay::run::Run;
 
@@ -63,7 +63,7 @@ pub(super) fn svg(run: &Run) -> Option<String> {
     // A grid's tiles hold its robots and names. On other maps, these reach beyond the outermost places.
     let margin = if motion.site.is_grid { MARGIN } else { 2.0 * MARGIN };
     let scale = ((WIDTH - 2.0 * margin) / span_x).min((MOST_HEIGHT - 2.0 * margin) / span_y);
-    let length = (run.steps.now() - run.start()).max(1.0);
+    let length = (run.history.steps.now() - run.history.start()).max(1.0);
     let playing = SECONDS.min(length * MOST_SECONDS_PER_UNIT);
     let animation = Animation {
         run,
@@ -72,7 +72,7 @@ pub(super) fn svg(run: &Run) -> Option<String> {
         origin: [WIDTH / 2.0 - scale * (low[0] + high[0]) / 2.0, LINE_HEIGHT + margin + scale * high[1]],
         height: (span_y * scale + 2.0 * (margin + LINE_HEIGHT)).round(),
         radius: (0.42 * scale * motion.site.spacing).clamp(2.5, 16.0).round(),
-        start: run.start(),
+        start: run.history.start(),
         period: length * (playing + PAUSE_SECONDS) / playing,
         seconds: playing + PAUSE_SECONDS,
         still: still_time(run, length),
@@ -85,10 +85,10 @@ pub(super) fn svg(run: &Run) -> Option<String> {
 
 /// The middle of the run, or the first loss of a robot if that is later or the robot is back by then.
 fn still_time(run: &Run, length: f64) -> f64 {
-    let middle = (run.start() + STILL_SHARE * length).floor().max(run.start());
-    let losses = run.robots.iter().flat_map(|robot| &robot.absent.0).map(|span| span.from);
-    let is_any_lost = run.robots.iter().any(|robot| robot.absent.contains(middle));
-    losses.filter(|time| !is_any_lost && *time >= run.start()).reduce(f64::min).unwrap_or(middle)
+    let middle = (run.history.start() + STILL_SHARE * length).floor().max(run.history.start());
+    let losses = run.history.members.iter().flat_map(|robot| &robot.absent.0).map(|span| span.from);
+    let is_any_lost = run.history.members.iter().any(|robot| robot.absent.contains(middle));
+    losses.filter(|time| !is_any_lost && *time >= run.history.start()).reduce(f64::min).unwrap_or(middle)
 }
 
 impl Animation<'_> {
@@ -102,7 +102,7 @@ impl Animation<'_> {
         self.floor(out)?;
         self.goals_and_things(out)?;
         self.work(out)?;
-        for robot in 0..self.run.robots.len() {
+        for robot in 0..self.run.history.members.len() {
             self.robot(out, robot)?;
         }
         self.caption(out)?;
@@ -142,8 +142,9 @@ impl Animation<'_> {
         };
         let doors: String = site.legend.lane_marks.get("door").into_iter().flatten().map(door).collect();
         // A room has dozens of places that the task is not about.
-        let tracks = (0..self.run.robots.len()).flat_map(|robot| self.motion.track(robot).iter().skip(1));
-        let shown: BTreeSet<usize> = if self.run.is_household {
+        let tracks =
+            (0..self.run.history.members.len()).flat_map(|robot| self.motion.track(robot).iter().skip(1));
+        let shown: BTreeSet<usize> = if self.run.history.is_household {
             tracks.map(|to| to.place).collect()
         } else {
             (0..site.positions.len()).collect()
@@ -154,7 +155,7 @@ impl Animation<'_> {
             out,
             r##"<path stroke="#c3c8d0" stroke-width="2" d="{lanes}"/><path fill="#c3c8d0" d="{places}"/><path class="door" d="{doors}"/>"##
         )?;
-        let has_room = self.run.is_household
+        let has_room = self.run.history.is_household
             || self.scale * site.spacing >= ROOMY * if site.is_grid { 1.5 } else { 1.0 };
         for place in shown.into_iter().filter(|_| has_room) {
             let ([x, y], name) = (at(place), escape(&site.places.all()[place]));
@@ -209,6 +210,16 @@ impl Animation<'_> {
             let length: f64 = way.windows(2).map(|leg| distance(leg[0], leg[1])).sum();
             let mut covered = 0.0;
             keys.push((to.start, way[0]));
+            // Only a step with a duration is suspended, and its way has no corners.
+            let stops = Vec::from_iter(self.run.history.members[robot].standstills.within(to.start, to.end));
+            let moving = to.end - to.start - stops.iter().map(|(from, until)| until - from).sum::<f64>();
+            let mut stood = 0.0;
+            for (since, until) in stops.into_iter().filter(|_| corners.is_empty() && moving > 0.0) {
+                let share = (since - to.start - stood) / moving;
+                let point = [0, 1].map(|axis| way[0][axis] + (way[1][axis] - way[0][axis]) * share);
+                keys.extend([(since, point), (until, point)]);
+                stood += until - since;
+            }
             for leg in way.windows(2).take(corners.len()) {
                 covered += distance(leg[0], leg[1]);
                 keys.push((to.start + (to.end - to.start) * covered / length, leg[1]));
@@ -228,8 +239,8 @@ impl Animation<'_> {
             format!("{x:.1} {y:.1}")
         };
         let frames = self.frames(keys.iter().map(|&(time, at)| (time, point(at))));
-        let (r, name) = (self.radius, &self.run.robot_names.all()[robot]);
-        let absent = &self.run.robots[robot].absent;
+        let (r, name) = (self.radius, &self.run.history.names.all()[robot]);
+        let absent = &self.run.history.members[robot].absent;
         writeln!(out, r#"<g transform="translate({})">"#, point(still))?;
         writeln!(out, r#"<animateTransform attributeName="transform" type="translate" {frames}/>"#)?;
         let fading = self.switch("opacity", absent, ".3", "1");
@@ -256,14 +267,14 @@ impl Animation<'_> {
 
     /// The number of open goals on the left, and the lost robots on the right.
     fn caption(&self, out: &mut String) -> std::fmt::Result {
-        let robots = self.run.robot_names.all().iter().filter(|name| !is_channel(name)).count();
+        let robots = self.run.history.names.all().iter().filter(|name| !is_channel(name)).count();
         let goals: Vec<Spans> = self.run.facts.goals().map(|(_, open)| open).collect();
         let open = |time: f64| {
             let count = goals.iter().filter(|open| open.contains(time)).count();
             format!("{}, {count} of {} remaining", counted(robots, "robot"), counted(goals.len(), "goal"))
         };
         self.text(out, &format!(r#"x="{MARGIN}""#), goals.iter().flat_map(Spans::changes).collect(), open)?;
-        let robots = || self.run.robot_names.all().iter().zip(&self.run.robots);
+        let robots = || self.run.history.names.all().iter().zip(&self.run.history.members);
         let lost = |time: f64| {
             let names = Vec::from_iter(
                 robots().filter(|(_, robot)| robot.absent.contains(time)).map(|(name, _)| name),
@@ -282,7 +293,7 @@ impl Animation<'_> {
         let site = &self.motion.site;
         let patch =
             |class: &str, side: f64| format!(r#"<path class="{class}" d="{}"/>"#, square([0.0; 2], side));
-        let has_losses = self.run.robots.iter().any(|robot| !robot.absent.0.is_empty());
+        let has_losses = self.run.history.members.iter().any(|robot| !robot.absent.0.is_empty());
         let has_obstacles = !site.tiles.is_empty();
         let has_work = self.targets.iter().any(|target| !target.goals.is_empty());
         let keys = [

@@ -1,23 +1,26 @@
 //! Turns a replayed run into the JSON data of its HTML report, which `page/model.js` unpacks. What a run has thousands
 //! of, such as steps, is stored as rows of numbers. The limits below trade detail for the page's size.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use lamma_protocol::is_channel;
-use serde::{Serialize, Serializer};
+use lamma_protocol::{is_channel, shell_word};
+use lamma_team::account::{Kind, RunAccount, partners, words};
+use lamma_team::standing::TeamDir;
+use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::account::{ShownAccount, ShownRobot};
 use super::modules::{self, ShownModule};
+use super::short::{Short, spans};
 use crate::replay::Replay;
 use crate::replay::analysis::{Analysis, Usage};
 use crate::replay::deliveries::deliveries;
-use crate::replay::facts::Spans;
+
 use crate::replay::missions::MissionTable;
 use crate::replay::motion::{Holder, Motion, Thing};
-use crate::replay::names::words;
 use crate::replay::progress::{Progress, targets, tools};
 use crate::replay::run::Run;
-use crate::replay::steps::Kind;
 use crate::replay::subjects::{HiddenFact, subjects};
 
 /// Up to this many steps, the page has each one's effects and all plans.
@@ -26,24 +29,20 @@ const MOST_PLOTS: usize = 24;
 const MOST_BOXES: usize = 120;
 const MOST_HIDDEN_FACTS: usize = 4_000;
 
-/// A time or a coordinate, written with three decimals at most.
-#[derive(Clone, Copy)]
-struct Short(f64);
-
-impl Serialize for Short {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let rounded = (self.0 * 1e3).round() / 1e3;
-        if rounded.fract() == 0.0 {
-            serializer.serialize_i64(rounded as i64)
-        } else {
-            serializer.serialize_f64(rounded)
-        }
-    }
-}
-
-/// Robot, start, end, index of the action, wall time in ms, kind, time waited, and how many rows back its cause is.
+/// Robot, start, end, index of the action, wall time in ms, kind, time waited, how many rows back its cause is, and its
+/// partners if it has any.
 #[derive(Serialize)]
-struct StepRow(usize, Short, Short, usize, u64, u8, Short, usize);
+struct StepRow<'a>(
+    usize,
+    Short,
+    Short,
+    usize,
+    u64,
+    u8,
+    Short,
+    usize,
+    #[serde(skip_serializing_if = "<[usize]>::is_empty")] Cow<'a, [usize]>,
+);
 
 /// Robot, start, end, whether it was executed, and for the equipment the action with its arguments.
 #[derive(Serialize)]
@@ -54,9 +53,10 @@ struct Member<'a> {
     name: &'a str,
     /// Start, end and place of each move.
     track: Vec<(Short, Short, usize)>,
-    absences: Vec<(Short, Option<Short>)>,
     removed: Option<Short>,
-    has_steps_left: bool,
+    /// `None` for a channel of the equipment.
+    #[serde(flatten)]
+    account: Option<ShownRobot>,
     /// The key of its charge in `Data::numbers`.
     battery: Option<&'a str>,
     /// Each tool with the times at which the robot had it.
@@ -70,7 +70,10 @@ pub(super) struct Data<'a> {
     running: bool,
     from: Short,
     length: Short,
-    lines: Vec<&'a Value>,
+    /// The command that starts a standing team again.
+    resume: Option<String>,
+    account: ShownAccount,
+    lines: Vec<Cow<'a, Value>>,
     counts: &'a BTreeMap<String, usize>,
     phases: &'a [(String, u64)],
     missions: MissionTable<'a>,
@@ -79,7 +82,7 @@ pub(super) struct Data<'a> {
     handled: BTreeSet<&'a str>,
     /// Each ground action once: its name, then its arguments.
     acts: Vec<Vec<&'a str>>,
-    steps: Vec<StepRow>,
+    steps: Vec<StepRow<'a>>,
     details: Vec<Value>,
     planned: Vec<PlannedRow>,
     map: Option<Value>,
@@ -97,9 +100,13 @@ pub(super) struct Data<'a> {
 impl Data<'_> {
     pub fn of(replay: &Replay, version: Option<u64>) -> Data<'_> {
         let run = &replay.run;
-        let analysis = Analysis::of(run);
-        let (acts, steps) = steps(run, &analysis);
-        let team = team(run);
+        let (account, running) = (RunAccount::of(&run.history), replay.is_running());
+        let analysis = Analysis::of(run, &account);
+        let (acts, steps) = steps(run, &analysis, running);
+        let (team, analysis) = (team(run, &account), findings(run, &analysis));
+        let (from, length) = (Short(account.start), Short(account.end));
+        let (account, events) = ShownAccount::of(account);
+        let notes = run.notes.lines().into_iter().map(Cow::Borrowed);
         let changes = |samples: &[(f64, f64)]| samples.iter().any(|(_, value)| *value != samples[0].1);
         let changing =
             || run.numbers.iter().filter(|(_, samples)| changes(samples)).map(|(term, _)| term.as_str());
@@ -107,13 +114,15 @@ impl Data<'_> {
         let numbers = shown.map(|term| (term, samples(&run.numbers[term]))).collect();
         Data {
             version,
-            running: replay.is_running(),
-            from: Short(run.start()),
-            length: Short(run.steps.now()),
-            lines: run.notes.lines(),
+            running,
+            from,
+            length,
+            resume: resume(replay),
+            account,
+            lines: notes.chain(events.into_iter().map(Cow::Owned)).collect(),
             counts: &run.notes.counts,
             phases: &run.phases,
-            missions: run.missions.table(&run.steps),
+            missions: run.missions.table(&run.history.steps),
             restrictions: restrictions(run),
             team,
             handled: handled(run),
@@ -127,7 +136,7 @@ impl Data<'_> {
             hidden: hidden(run),
             numbers,
             changing_numbers: changing().count(),
-            analysis: findings(run, &analysis),
+            analysis,
             written: &replay.written,
             // A live page is sent anew several times a second, so it leaves out the modules' long texts.
             modules: if version.is_none() { modules::of_run(&replay.folder) } else { Vec::new() },
@@ -135,8 +144,9 @@ impl Data<'_> {
     }
 }
 
-fn spans(spans: &Spans) -> Vec<(Short, Option<Short>)> {
-    spans.0.iter().map(|span| (Short(span.from), span.to.map(Short))).collect()
+fn resume(replay: &Replay) -> Option<String> {
+    let folder = std::path::absolute(TeamDir::at(&replay.folder)?.path()).ok()?;
+    Some(format!("lamma up --run-dir {}", shell_word(folder.display())))
 }
 
 fn samples(samples: &[(f64, f64)]) -> Vec<(Short, Short)> {
@@ -159,14 +169,14 @@ fn restrictions(run: &Run) -> Vec<Value> {
 
 /// The objects that robots have held or been at. In a step of the equipment, these are not the machine.
 fn handled(run: &Run) -> BTreeSet<&str> {
-    if !run.robot_names.all().iter().any(|name| is_channel(name)) {
+    if !run.history.names.all().iter().any(|name| is_channel(name)) {
         return BTreeSet::new();
     }
     let arguments = run.facts.all().map(|(fact, _)| words(fact).1);
-    arguments.filter(|args| args.iter().any(|arg| run.robot_names.find(arg).is_some())).flatten().collect()
+    arguments.filter(|args| args.iter().any(|arg| run.history.names.find(arg).is_some())).flatten().collect()
 }
 
-fn team(run: &Run) -> Vec<Member<'_>> {
+fn team<'a>(run: &'a Run, account: &RunAccount) -> Vec<Member<'a>> {
     let mut batteries = HashMap::new();
     // A number that starts at 0 counts what is used, so as a battery it would look empty when it is full.
     for (term, _) in run.numbers.iter().filter(|(_, samples)| samples[0].1 > 0.0) {
@@ -174,18 +184,19 @@ fn team(run: &Run) -> Vec<Member<'_>> {
         if let [robot] = args[..]
             && run.batteries.iter().any(|battery| battery.eq_ignore_ascii_case(function))
         {
-            batteries.entry(run.robot_names.find(robot)).or_insert(term.as_str());
+            batteries.entry(run.history.names.find(robot)).or_insert(term.as_str());
         }
     }
     let tools = run.motion.as_ref().map(|motion| tools(run, motion)).unwrap_or_default();
-    let members = run.robot_names.all().iter().zip(&run.robots).enumerate().map(|(index, (name, robot))| {
+    let mut robots = account.robots.iter().peekable();
+    let members = run.history.names.all().iter().enumerate().map(|(index, name)| {
+        let own = robots.next_if(|robot| robot.member == index);
         let track = run.motion.iter().flat_map(|motion| motion.track(index));
         Member {
             name,
             track: track.map(|to| (Short(to.start), Short(to.end), to.place)).collect(),
-            absences: spans(&robot.absent),
-            removed: robot.removed.map(Short),
-            has_steps_left: run.has_steps_left(index),
+            removed: run.removals[index].map(Short),
+            account: own.map(|robot| ShownRobot::of(robot, &run.history.members[index])),
             battery: batteries.get(&Some(index)).copied(),
             tools: tools
                 .get(index)
@@ -198,31 +209,43 @@ fn team(run: &Run) -> Vec<Member<'_>> {
     members.collect()
 }
 
-fn steps<'a>(run: &'a Run, analysis: &Analysis) -> (Vec<Vec<&'a str>>, Vec<StepRow>) {
+/// A run that goes on also has a row for each step that is being taken and has not been logged yet.
+fn steps<'a>(run: &'a Run, analysis: &Analysis, is_running: bool) -> (Vec<Vec<&'a str>>, Vec<StepRow<'a>>) {
+    const OPEN: u8 = 3;
     let (mut acts, mut known, mut rows) = (Vec::new(), HashMap::new(), Vec::new());
-    for (index, (step, delay)) in run.steps.all.iter().zip(&analysis.delays).enumerate() {
-        let applied = &step.applied;
-        let act = *known.entry((&applied.action, &applied.args)).or_insert_with(|| {
-            acts.push(std::iter::once(&applied.action).chain(&applied.args).map(String::as_str).collect());
+    let mut act = |action: &'a String, args: &'a Vec<String>| {
+        *known.entry((action, args)).or_insert_with(|| {
+            acts.push(std::iter::once(action).chain(args).map(String::as_str).collect());
             acts.len() - 1
-        });
+        })
+    };
+    for (index, (step, delay)) in run.history.steps.all.iter().zip(&analysis.delays).enumerate() {
         let kind = match step.kind {
             Kind::Working => 0,
             Kind::Driving => 1,
             Kind::Aborted => 2,
-            Kind::Open => 3,
+            Kind::Open => OPEN,
         };
-        let back = delay.cause.map_or(0, |cause| index - cause);
-        let (start, end) = (Short(applied.start), Short(applied.end));
-        rows.push(StepRow(step.id.robot, start, end, act, step.t / 1000, kind, Short(delay.waited), back));
+        let (applied, back) = (&step.applied, delay.cause.map_or(0, |cause| index - cause));
+        let (start, end, act) =
+            (Short(applied.start), Short(applied.end), act(&applied.action, &applied.args));
+        let (ms, waited, partners) = (step.t / 1000, Short(delay.waited), step.partners.as_slice().into());
+        rows.push(StepRow(step.id.robot, start, end, act, ms, kind, waited, back, partners));
+    }
+    for robot in (0..run.history.members.len()).filter(|_| is_running) {
+        if let Some((step, start)) = run.history.held_step(robot) {
+            let (end, act) = (Short(start + step.duration), act(&step.action, &step.args));
+            let partners = partners(&step.args, robot, &run.history.names).into();
+            rows.push(StepRow(robot, Short(start), end, act, 0, OPEN, Short(0.0), 0, partners));
+        }
     }
     (acts, rows)
 }
 
 fn details(run: &Run) -> Vec<Value> {
-    let steps = run.steps.all.iter().filter(|_| run.steps.all.len() <= MOST_DETAILED);
+    let steps = run.history.steps.all.iter().filter(|_| run.history.steps.all.len() <= MOST_DETAILED);
     let details = steps.map(|step| {
-        let subtasks = run.steps.planned.get(&step.id).map_or(&[][..], |planned| &planned.subtasks);
+        let subtasks = run.history.steps.planned.get(&step.id).map_or(&[][..], |planned| &planned.subtasks);
         let change = &step.applied.change;
         json!({"added": change.added, "deleted": change.deleted, "subtasks": subtasks})
     });
@@ -231,7 +254,7 @@ fn details(run: &Run) -> Vec<Value> {
 
 /// The planned steps. For a large run, only the steps of the last plan that were not executed.
 fn planned(run: &Run) -> Vec<PlannedRow> {
-    let steps = &run.steps;
+    let steps = &run.history.steps;
     let last_epoch = steps.planned.keys().map(|id| id.epoch).max();
     let is_small = steps.all.len() <= MOST_DETAILED && steps.planned.len() <= 4 * MOST_DETAILED;
     let rows = steps.planned.iter().filter_map(|(id, planned)| {
@@ -253,8 +276,9 @@ fn planned(run: &Run) -> Vec<PlannedRow> {
 
 fn map(run: &Run, motion: &Motion) -> Value {
     let site = &motion.site;
-    let worked = run.steps.all.iter().filter(|step| step.kind == Kind::Working || run.is_household);
-    let used: BTreeSet<usize> = worked.filter_map(|step| step.place).collect();
+    let steps = run.history.steps.all.iter().zip(&run.whereabouts);
+    let worked = steps.filter(|(step, _)| step.kind == Kind::Working || run.history.is_household);
+    let used: BTreeSet<usize> = worked.filter_map(|(_, at)| at.place).collect();
     let places = site.places.all().iter().enumerate().map(|(index, name)| {
         let (at, stand) = (site.positions[index], site.stands[index]);
         let mut place = json!({"name": name, "at": at.map(Short), "used": used.contains(&index)});
@@ -273,7 +297,7 @@ fn map(run: &Run, motion: &Motion) -> Value {
     // A room has dozens of things that the task is not about. What is never at a place is a part of its robot.
     let is_shown = |index: usize, thing: &Thing| {
         let is_placed = thing.history.iter().any(|(_, holder)| matches!(holder, Holder::Place(_)));
-        is_placed && (!run.is_household || thing.history.len() > 1 || in_goals.contains(&index))
+        is_placed && (!run.history.is_household || thing.history.len() > 1 || in_goals.contains(&index))
     };
     let things = motion.thing_names.all().iter().zip(&motion.things).zip(deliveries(run, motion));
     let things = things.enumerate().filter(|(index, ((_, thing), _))| is_shown(*index, thing));
@@ -298,7 +322,7 @@ fn map(run: &Run, motion: &Motion) -> Value {
         "places": Value::from_iter(places), "things": Value::from_iter(things),
         "lanes": Vec::from_iter(site.lanes.iter().map(|lane| (lane.from, lane.to, lane.both_ways))),
         "tiles": Vec::from_iter(site.tiles.iter().map(|tile| tile.map(Short))), "tile": site.tile_side,
-        "household": run.is_household, "grid": site.is_grid, "spacing": site.spacing, "bounds": site.bounds(), "legend": site.legend,
+        "household": run.history.is_household, "grid": site.is_grid, "spacing": site.spacing, "bounds": site.bounds(), "legend": site.legend,
     })
 }
 
@@ -308,17 +332,17 @@ fn boxes(run: &Run) -> Vec<Value> {
     let mut contents: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
     for (fact, held) in run.facts.all() {
         let (predicate, mut args) = words(fact);
-        let robot = args.iter().position(|arg| run.robot_names.find(arg).is_some());
+        let robot = args.iter().position(|arg| run.history.names.find(arg).is_some());
         let owner = robot.or(args.len().checked_sub(1)).map_or("the world", |at| args.remove(at));
         args.insert(0, predicate);
         let items = spans(held).into_iter().map(|(from, to)| json!([args.join(" "), from, to]));
         contents.entry(owner).or_default().extend(items);
     }
-    let robots = run.robot_names.all().iter().filter(|name| !is_channel(name)).take(MOST_BOXES / 2);
+    let robots = run.history.names.all().iter().filter(|name| !is_channel(name)).take(MOST_BOXES / 2);
     let mut boxes: Vec<_> =
         robots.map(|name| (name.as_str(), contents.remove(name.as_str()).unwrap_or_default())).collect();
     let mut others: Vec<_> =
-        contents.into_iter().filter(|(name, _)| run.robot_names.find(name).is_none()).collect();
+        contents.into_iter().filter(|(name, _)| run.history.names.find(name).is_none()).collect();
     // s2 comes before s10.
     others.sort_by_key(|(name, _)| (name.trim_end_matches(|c: char| c.is_ascii_digit()), name.len()));
     boxes.extend(others);
@@ -358,13 +382,9 @@ fn hidden(run: &Run) -> Value {
 }
 
 fn findings(run: &Run, analysis: &Analysis) -> Value {
-    let robots = analysis.robots.iter().map(|time| {
-        let idle = (analysis.span - time.working - time.driving - time.waiting).max(0.0);
-        [time.working, time.driving, time.waiting, idle].map(Short)
-    });
     let usage = |usage: &Usage| json!({"name": usage.name, "busy": Short(usage.busy), "waited": Short(analysis.waited(&usage.waits))});
     json!({
-        "span": analysis.span, "robots": Vec::from_iter(robots), "path": analysis.path,
+        "span": analysis.span, "path": analysis.path,
         "resources": Value::from_iter(analysis.resources.iter().map(usage)),
         "places": Value::from_iter(analysis.places.iter().map(usage)),
         "bottleneck": analysis.bottleneck.as_ref().map(ToString::to_string),

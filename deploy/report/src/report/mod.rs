@@ -2,11 +2,14 @@
 //!
 //! The page gets its data as JSON and draws itself (`page/`); it asks nothing of a network.
 
+mod account;
 mod animation;
 mod data;
 mod html;
 pub(crate) mod live;
 mod modules;
+mod ranking;
+mod short;
 mod suite;
 
 use std::path::{Path, PathBuf};
@@ -25,7 +28,9 @@ const FILE: &str = "report.html";
 /// The newest run or experiment below the current folder.
 pub fn newest() -> Option<PathBuf> {
     let written = |folder: &Path| {
-        [record::FILE, suite::FILE].iter().find_map(|file| folder.join(file).metadata().ok()?.modified().ok())
+        [record::FILE, suite::FILE, ranking::FILE]
+            .iter()
+            .find_map(|file| folder.join(file).metadata().ok()?.modified().ok())
     };
     let folders = std::fs::read_dir(lamma_team::run::folder::RUNS).ok()?.flatten().map(|entry| entry.path());
     folders.filter_map(|folder| Some((written(&folder)?, folder))).max().map(|(_, folder)| folder)
@@ -36,9 +41,13 @@ pub fn newest() -> Option<PathBuf> {
 pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
     let file = out.map_or_else(|| folder.join(FILE), Path::to_path_buf);
     let output = out.map_or(OutputFile::within(folder, FILE), OutputFile::at);
+    let is_run = folder.join(record::FILE).is_file();
+    check_extension(&file, is_run)?;
     output.check()?;
-    let html = if folder.join(record::FILE).is_file() {
+    let html = if is_run {
         of_run(&Replay::open(folder)?, &file)?
+    } else if folder.join(ranking::FILE).is_file() {
+        Page::Suite.of(&ranking::of(folder, &file)?)?
     } else if folder.join(suite::FILE).is_file() {
         Page::Suite.of(&suite::of(folder, &file)?)?
     } else if folder.join(suite::LOG).is_file() {
@@ -54,6 +63,22 @@ pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
         )));
     };
     output.write(html.as_bytes()).map(|()| file)
+}
+
+/// Refuses the name of a document or an image that a report is not. Only a run has a map to write as SVG.
+pub fn check_extension(file: &Path, is_run: bool) -> Result<(), Failure> {
+    let Some(extension) = file.extension().map(|it| it.to_string_lossy().to_lowercase()) else {
+        return Ok(());
+    };
+    if matches!(extension.as_str(), "html" | "htm") || extension == "svg" && is_run {
+        return Ok(());
+    }
+    let image = if is_run { ", or in .svg for the animated map" } else { "" };
+    Err(Failure::bad_input(format!(
+        "cannot write a report as .{extension} ({}): choose a name that ends in .html{image}. For a PDF, print the page \
+         from a browser",
+        file.display()
+    )))
 }
 
 impl Replay {

@@ -27,40 +27,40 @@ const TIMINGS: &str = "timings.json";
 /// The table of a suite.
 #[derive(Debug, Default, Serialize)]
 pub struct Suite {
-    kind: &'static str,
-    title: String,
-    lead: String,
-    command: Option<String>,
-    columns: Vec<&'static str>,
+    pub kind: &'static str,
+    pub title: String,
+    pub lead: String,
+    pub command: Option<String>,
+    pub columns: Vec<&'static str>,
     /// The index of the column with a run's outcome or verdict.
-    by: usize,
+    pub by: usize,
     /// The index of the column by which the runs are grouped.
-    group: Option<usize>,
-    summaries: Vec<Summary>,
-    plots: Vec<Value>,
-    rows: Vec<Row>,
+    pub group: Option<usize>,
+    pub summaries: Vec<Summary>,
+    pub plots: Vec<Value>,
+    pub rows: Vec<Row>,
 }
 
 /// A table above that of the runs.
 #[derive(Debug, Serialize)]
-struct Summary {
-    title: &'static str,
-    lead: &'static str,
-    columns: Vec<&'static str>,
-    rows: Vec<Vec<Value>>,
+pub struct Summary {
+    pub title: &'static str,
+    pub lead: &'static str,
+    pub columns: Vec<&'static str>,
+    pub rows: Vec<Vec<Value>>,
 }
 
 #[derive(Debug, Serialize)]
-struct Row {
-    cells: Vec<Value>,
-    link: Option<String>,
+pub struct Row {
+    pub cells: Vec<Value>,
+    pub link: Option<String>,
 }
 
 /// The suite in `folder`; the reports of its runs are written beside `page`.
 pub fn of(folder: &Path, page: &Path) -> Result<Suite, Failure> {
     let results = read(&folder.join(FILE))?;
     let timings = read(&folder.join(TIMINGS)).unwrap_or_default();
-    let reports = Reports { base: folder.into(), folder: page.with_extension("runs") };
+    let reports = Reports::beside(page, folder);
     let mut suite =
         match ["cases", "samples", "levels", "tasks"].into_iter().find(|key| results[key].is_array()) {
             Some("cases") => faults(&results, &timings, &reports),
@@ -82,7 +82,7 @@ pub fn of(folder: &Path, page: &Path) -> Result<Suite, Failure> {
     Ok(suite)
 }
 
-fn read(path: &Path) -> Result<Value, Failure> {
+pub(super) fn read(path: &Path) -> Result<Value, Failure> {
     let bytes = std::fs::read(path).map_err(|e| Failure::unreadable(path, &e))?;
     serde_json::from_slice(&bytes).map_err(|e| Failure::bad_input(format!("{}: {e}", path.display())))
 }
@@ -146,16 +146,16 @@ fn name_of(suite: &str) -> String {
     Path::new(suite).file_name().map_or_else(|| suite.into(), |name| name.to_string_lossy().into_owned())
 }
 
-fn list(value: &Value) -> impl Iterator<Item = &Value> {
+pub(super) fn list(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
-fn pick(value: &Value, keys: &[&str]) -> Vec<Value> {
+pub(super) fn pick(value: &Value, keys: &[&str]) -> Vec<Value> {
     keys.iter().map(|key| value[*key].clone()).collect()
 }
 
 /// `1.25 ± 0.04` of a stored mean; without the interval if it is `exact`.
-fn mean(value: &Value, digits: usize, exact: bool) -> Value {
+pub(super) fn mean(value: &Value, digits: usize, exact: bool) -> Value {
     json!(value["mean"].as_f64().map(|mean| match value["interval"][1].as_f64().filter(|_| !exact) {
         Some(high) => format!("{mean:.digits$}\u{a0}±\u{a0}{:.digits$}", high - mean),
         None => format!("{mean:.digits$}"),
@@ -390,16 +390,20 @@ fn levels(results: &Value) -> Suite {
 }
 
 /// The reports of the single runs, in a folder beside the page.
-struct Reports {
+pub(super) struct Reports {
     /// What relative run folders are in.
     base: PathBuf,
     folder: PathBuf,
 }
 
 impl Reports {
+    pub(super) fn beside(page: &Path, base: &Path) -> Reports {
+        Reports { base: base.into(), folder: page.with_extension("runs") }
+    }
+
     /// Writes the report of the run in `run_dir`, if that has an event log, and returns the link to it from the suite's
     /// page.
-    fn of(&self, id: &Value, run_dir: &Value) -> Option<String> {
+    pub(super) fn of(&self, id: &Value, run_dir: &Value) -> Option<String> {
         let run = &self.base.join(run_dir.as_str()?);
         if !run.join(record::FILE).is_file() {
             return None;

@@ -181,6 +181,16 @@ impl Fault {
         )
     }
 
+    /// The logical time that it names. Rates and noise name none.
+    pub fn onset(&self) -> Option<f64> {
+        match self {
+            Fault::Failures(_)
+            | Fault::Variation(_)
+            | Fault::Outage(Outage { onset: Onset::Rate(_), .. }) => None,
+            _ => self.time(),
+        }
+    }
+
     /// Its logical time, if it has one.
     pub fn time(&self) -> Option<f64> {
         match self {

@@ -17,9 +17,27 @@ use crate::run::events;
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 
+const ACTION_PREFIX: &str = "injected-fault-";
+
 /// The name of the action generated for the fault of that number.
 pub(crate) fn action_name(id: u32) -> String {
-    format!("injected-fault-{id}")
+    format!("{ACTION_PREFIX}{id}")
+}
+
+/// Whether a `happened` event says `what` of this mishap. `id` is the number of its fault, if that is known.
+pub(crate) fn is_logged_as(mishap: &Mishap, id: Option<u32>, what: &str) -> bool {
+    let words = Vec::from_iter(what.trim_matches(['(', ')']).split_whitespace());
+    let number = words.first().and_then(|action| action.strip_prefix(ACTION_PREFIX));
+    let with = |name: &str| words.iter().skip(1).any(|word| word.eq_ignore_ascii_case(name));
+    match mishap {
+        _ if let Some(number) = number => id.map_or(*mishap != Mishap::Fail, |id| number == id.to_string()),
+        Mishap::Set(_) => false,
+        Mishap::Fail => what == "fail",
+        Mishap::Move(thing, to) => with(thing) && with(to),
+        Mishap::Close(door) => words.len() == 2 && with(door),
+        Mishap::Unable(skill) => with(skill),
+        Mishap::Any => what != "fail",
+    }
 }
 
 /// What the simulator does for each world fault of the run, by the fault's number. Adds the actions needed to `domain`.

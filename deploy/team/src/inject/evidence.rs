@@ -8,7 +8,7 @@ use lamma_protocol::record::{Entry, Happened, Injected};
 use serde::{Deserialize, Serialize};
 
 use super::clock::Clock;
-use super::disturbance::action_name;
+use super::disturbance::is_logged_as;
 use super::noise::Scope;
 use super::run_log::RunLog;
 use crate::error::Failure;
@@ -50,12 +50,17 @@ pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<
     // A run may have no record.
     let story = RunLog::read(folder, &spec.source.names()).unwrap_or_default();
     let all = gather(spec, &faults, folder, &story);
-    for (fault, one) in faults.iter().zip(&all) {
+    for ((number, fault), one) in (1..).zip(&faults).zip(&all) {
         let is_unsignalled = matches!(fault, Fault::Process(..)) && one.pid.is_none();
         if !one.landed || is_unsignalled || fault.is_ongoing() || matches!(fault, Fault::World(..)) {
-            let (fault, target) = (one.fault.clone(), one.who.clone());
-            let (landed, evidence) = (one.landed, one.proof.clone());
-            chronicle.write(&Entry::Injected(Injected { fault, target, landed, evidence }));
+            chronicle.write(&Entry::Injected(Injected {
+                fault: one.fault.clone(),
+                number: Some(number),
+                time: fault.onset(),
+                target: one.who.clone(),
+                landed: one.landed,
+                evidence: one.proof.clone(),
+            }));
         }
     }
     Ok(all)
@@ -246,22 +251,9 @@ fn happened(
     trigger: Trigger,
     mishap: &Mishap,
 ) -> Result<(u64, String), String> {
-    let is_it = |what: &str| {
-        let words: Vec<&str> = what.trim_matches(['(', ')']).split_whitespace().collect();
-        let with = |name: &str| words.iter().skip(1).any(|word| word.eq_ignore_ascii_case(name));
-        match mishap {
-            _ if words.first() == Some(&action_name(id).as_str()) => true,
-            Mishap::Set(_) => false,
-            Mishap::Fail => what == "fail",
-            Mishap::Move(thing, to) => with(thing) && with(to),
-            Mishap::Close(door) => words.len() == 2 && with(door),
-            Mishap::Unable(skill) => with(skill),
-            Mishap::Any => what != "fail",
-        }
-    };
     let found = story.lines.iter().enumerate().find_map(|(index, line)| match &line.entry {
         Entry::Happened { event: Happened { what, before: Some(before), impossible, .. }, .. }
-            if before == robot && is_it(what) && used.insert(index) =>
+            if before == robot && is_logged_as(mishap, Some(id), what) && used.insert(index) =>
         {
             Some((line.t, what, impossible))
         }

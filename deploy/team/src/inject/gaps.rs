@@ -45,7 +45,7 @@ pub(super) fn fill(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us
                 let names = grant.lost.iter().filter_map(|agent| team.get(agent.index()));
                 let lost = names.map(ToString::to_string).collect();
                 let epoch = grant.epoch.0;
-                ((String::new(), epoch, 0), time(at), Entry::Epoch { epoch, lost })
+                ((String::new(), epoch, 0), time(at), Entry::Epoch { epoch, lost, time: None })
             }
             Kept::Judged { at, agent, request } => {
                 let robot = team.get(usize::from(agent)).map(ToString::to_string).unwrap_or_default();

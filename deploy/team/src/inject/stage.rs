@@ -79,16 +79,20 @@ pub(crate) fn staged<B: Bus>(
         Duration::ZERO
     };
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
-    let text_of =
-        |it: &Fault| (!it.is_ongoing()).then(|| (it.to_string(), is_sequenced(it).then(|| kill_text(it))));
-    let texts = Vec::from_iter(faults.iter().map(text_of));
+    let known = Vec::from_iter(faults.iter().map(|it| (it.clone(), is_sequenced(it).then(|| kill_text(it)))));
     let tell = move |landing: &Landing| {
         // The simulator records outages.
-        let Some((fault, what)) = texts.get(landing.fault as usize - 1).cloned().flatten() else { return };
-        let (target, evidence) = (Some(who.clone()), what.unwrap_or_else(|| landing.what.clone()));
-        if let Some(pen) = &pen {
-            pen.write(&who, &Entry::Injected(Injected { fault, target, landed: true, evidence }));
-        }
+        let own = known.get(landing.fault as usize - 1).filter(|(fault, _)| !fault.is_ongoing());
+        let Some(((fault, what), pen)) = own.zip(pen.as_ref()) else { return };
+        let injected = Injected {
+            fault: fault.to_string(),
+            number: Some(landing.fault),
+            time: fault.onset(),
+            target: Some(who.clone()),
+            landed: true,
+            evidence: what.clone().unwrap_or_else(|| landing.what.clone()),
+        };
+        pen.write(&who, &Entry::Injected(injected));
     };
     let staged = StagedBus::new(bus, spec.seed, traps, board, life).telling(Box::new(tell));
     Ok(Ok(ScheduleTap::new(staged.looking_every(look_every), sequenced.then_some(folder))))

@@ -90,7 +90,7 @@ mod tests {
     #[test]
     fn only_what_follows_the_last_logged_entry_is_missing() {
         let note = |text: &str| Entry::Note { text: text.into() };
-        let epoch = |epoch| Entry::Epoch { epoch, lost: Vec::new() };
+        let epoch = |epoch| Entry::Epoch { epoch, lost: Vec::new(), time: None };
         let all = [note("a"), epoch(1), note("a"), epoch(2), note("a"), note("b"), epoch(3)];
         let entries = Vec::from_iter(all.iter().map(|entry| (Tick(0), Box::new(entry.clone()))));
         let folder = tempfile::tempdir().unwrap();

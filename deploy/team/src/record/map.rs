@@ -94,6 +94,7 @@ fn of_task(
         lanes: if direct { shortest(layout.lanes.clone(), count) } else { layout.lanes.clone() },
         direct,
         robot_at: layout.positions.iter().map(|(name, at)| (name.to_string(), *at)).collect(),
+        moves: roles.moves().iter().map(Name::to_string).collect(),
         facts: texts(state.facts.iter().filter(|fact| is_located(&fact.predicate))),
         load_at: carrying.map(|it| (it.predicate.to_string(), it.subject)).collect(),
         grippers: roles

@@ -2,13 +2,15 @@
 //! team, and in steps and facts, there are only PDDL names.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
-use lamma_pddl::Source;
 use lamma_pddl::multi_agent::own_name;
+use lamma_pddl::{Name, Source};
 use lamma_planning::mission::result::RunResult;
 use lamma_world::Labels;
 use serde::Deserialize;
 
+use super::spec::RunSpec;
 use super::user_world::{Location, UserWorld};
 use super::world::{PddlFiles, WorldSource};
 
@@ -45,32 +47,71 @@ impl WrittenNames {
         WrittenNames { world: Some(world.clone()), ..names }
     }
 
+    /// Those of the run or the standing team in a folder. Whoever opens it reports what is wrong with its settings.
+    pub fn in_folder(folder: &Path) -> WrittenNames {
+        RunSpec::read(folder).map(|spec| WrittenNames::of(&spec.source)).unwrap_or_default()
+    }
+
+    /// How the user wrote a name.
+    pub fn name<'a>(&'a self, name: &'a str) -> &'a str {
+        self.labels.of(name)
+    }
+
+    /// How the user wrote a job's name. One that is a fact stays as it is.
+    pub fn job(&self, name: &str) -> String {
+        if name.contains('(') { name.to_owned() } else { self.labels.of_words(name) }
+    }
+
+    /// A sentence with the written names, except in its facts and steps.
+    pub fn sentence(&self, sentence: &str) -> String {
+        if self.labels.0.is_empty() {
+            return sentence.to_owned();
+        }
+        let (mut text, mut depth) = (String::new(), 0_usize);
+        for part in sentence.split_inclusive(char::is_whitespace) {
+            depth += part.matches('(').count();
+            let word = part
+                .trim_start_matches('`')
+                .trim_end_matches(|it: char| it.is_whitespace() || "`,.;:".contains(it));
+            let word = word.strip_suffix("'s").unwrap_or(word);
+            // A word with a capital is the user's own.
+            let is_name = depth == 0 && !is_common(word) && !word.contains(char::is_uppercase);
+            text.push_str(&if is_name { part.replacen(word, self.name(word), 1) } else { part.to_owned() });
+            depth = depth.saturating_sub(part.matches(')').count());
+        }
+        text
+    }
+
+    /// The PDDL name of the object that the user means, among those that exist.
+    pub fn resolved_object(&self, written: &str, exists: impl Fn(&Name) -> bool) -> String {
+        let (own, wanted) = (Name::new(written), written.to_lowercase());
+        let labelled =
+            self.labels.0.iter().find(|(name, label)| label.to_lowercase() == wanted && exists(name));
+        labelled.filter(|_| !exists(&own)).map_or(written, |(name, _)| name.as_str()).to_owned()
+    }
+
     /// The written form of each word that stands for a name in a sentence.
     pub fn in_sentences(&self) -> BTreeMap<String, String> {
-        let labels =
-            self.labels.0.iter().filter(|(name, _)| COMMON_WORDS.split(' ').all(|word| **name != word));
+        let labels = self.labels.0.iter().filter(|(name, _)| !is_common(name.as_str()));
         labels.map(|(name, label)| (name.to_string(), label.clone())).collect()
     }
 
     /// Puts them into the jobs and the sentences of a result.
-    pub(crate) fn show_in(&self, result: &mut RunResult) {
+    pub fn show_in(&self, result: &mut RunResult) {
         if self.labels.0.is_empty() {
             return;
         }
-        let words = self.in_sentences();
         let mut sentences = Vec::from_iter(&mut result.reason);
         sentences.extend(result.faults.iter_mut().chain(&mut result.recoveries).map(|fault| &mut fault.text));
         for job in &mut result.jobs {
-            if !job.name.contains('(') {
-                job.name = self.labels.of_words(&job.name);
-            }
+            job.name = self.job(&job.name);
             for robot in &mut job.robots {
                 *robot = self.labels.of(robot).to_owned();
             }
             sentences.extend(&mut job.reason);
         }
         for sentence in sentences {
-            *sentence = reworded(sentence, &words);
+            *sentence = self.sentence(sentence);
         }
     }
 
@@ -146,22 +187,8 @@ fn tokens(text: &str) -> Vec<String> {
     split(text).into_iter().map(|word| word.trim_matches(['"', '\'']).to_lowercase()).collect()
 }
 
-/// A sentence with these words replaced, except in facts and steps.
-fn reworded(sentence: &str, words: &BTreeMap<String, String>) -> String {
-    let (mut text, mut depth) = (String::new(), 0_usize);
-    for part in sentence.split_inclusive(char::is_whitespace) {
-        depth += part.matches('(').count();
-        let word = part
-            .trim_start_matches('`')
-            .trim_end_matches(|it: char| it.is_whitespace() || "`,.;:".contains(it));
-        let word = word.strip_suffix("'s").unwrap_or(word);
-        match words.get(word).filter(|_| depth == 0) {
-            Some(written) => text.push_str(&part.replacen(word, written, 1)),
-            None => text.push_str(part),
-        }
-        depth = depth.saturating_sub(part.matches(')').count());
-    }
-    text
+fn is_common(word: &str) -> bool {
+    COMMON_WORDS.split(' ').any(|common| common == word)
 }
 
 #[cfg(test)]
@@ -180,7 +207,7 @@ mod tests {
             "myt n7 is a job in `lodz`, where (washed n7) and drive(robot-one, lodz) fail for robot-one.";
         let expected =
             "мыть 7 is a job in `Łódź`, where (washed n7) and drive(robot-one, lodz) fail for Robot One.";
-        assert_eq!(reworded(sentence, &names().in_sentences()), expected);
+        assert_eq!(names().sentence(sentence), expected);
     }
 
     #[test]

@@ -1,6 +1,5 @@
 //! The description of a run: its specification, world, team and folder.
 
-pub mod account;
 pub mod artefacts;
 mod constraints;
 pub mod equipment;
@@ -13,6 +12,7 @@ mod known_jobs;
 pub mod labels;
 mod last_world;
 pub mod members;
+pub mod model_usage;
 pub mod output;
 pub mod plan_file;
 pub(crate) mod reading;

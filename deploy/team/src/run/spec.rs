@@ -24,8 +24,8 @@ use crate::executor::{Endpoint, Executors, Site};
 use crate::fault::grammar::Fault;
 use crate::fault::{bus_faults, capability};
 use crate::own_methods;
-use crate::run::account::Price;
 use crate::run::events::{self, ScriptLine};
+use crate::run::model_usage::Price;
 use crate::run::world::{Task, World, WorldSource};
 
 pub use options::RunOptions;

@@ -29,7 +29,7 @@ use super::models::{Models, is_served, parallel_readings};
 use super::port::{ControlPort, Present};
 use crate::error::Failure;
 use crate::record::recorded;
-use crate::run::account::JointAccount;
+use crate::run::model_usage::JointAccount;
 use crate::run::spec::{LmSpec, RunSpec};
 use crate::run::user_world::vocabulary;
 use crate::run::world::World;

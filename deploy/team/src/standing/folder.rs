@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 use crate::Transport;
 use crate::error::Failure;
 use crate::permissions::Permissions;
-use crate::run::account::Account;
 use crate::run::folder::{RUNS, RunDir};
+use crate::run::model_usage::ModelUsage;
 use crate::run::spec::RunSpec;
 use crate::team::integrity::JournalFile;
 use crate::team::journals::{STANDING, is_standing};
@@ -103,7 +103,7 @@ impl TeamDir {
         let folder = run.path();
         close_to_others(folder)?;
         spec.id = run.id().into();
-        spec.lm.account = Some(Account::begin(folder));
+        spec.lm.account = Some(ModelUsage::begin(folder));
         spec.back_ms.get_or_insert(RESTART_MS);
         let manifest = serde_json::to_vec(&Manifest::new(bus)?).map_err(Failure::fault)?;
         run.write_team(|| {

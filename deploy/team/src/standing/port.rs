@@ -10,9 +10,12 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::disk::free_bytes;
 use lamma_bus::driver::Port;
+use lamma_pddl::Name;
 use lamma_planning::team::Team;
 use lamma_protocol::Node;
-use lamma_standing::{MissionStatus, Notice, Rejection, Request, Standing, StandingDone, Submission, Ticket};
+use lamma_standing::{
+    MissionStatus, Notice, Pause, Rejection, Request, Resume, Standing, StandingDone, Submission, Ticket,
+};
 use tokio::sync::{mpsc, oneshot};
 use tracing::Span;
 
@@ -22,6 +25,7 @@ use super::folder::TeamDir;
 use super::robots;
 use super::server::{Call, serve};
 use super::wire::Reply;
+use crate::run::labels::WrittenNames;
 use crate::team::roster::Roster;
 
 /// With less free disk space no mission is accepted, so that the accepted ones can still be journalled and archived.
@@ -39,6 +43,7 @@ pub(super) struct ControlPort {
     roster: Roster,
     roster_revision: Option<u64>,
     team: TeamDir,
+    names: WrittenNames,
     bulletin: SharedBulletin,
     /// The log has been told of the present overload.
     is_overloaded: bool,
@@ -72,6 +77,7 @@ impl ControlPort {
             unarchived: machine.missions().filter(|mission| mission.state.is_final()).cloned().collect(),
             calls: serve(team.bind()?, waker.clone(), bulletin.clone())?,
             bulletin,
+            names: WrittenNames::in_folder(team.path()),
             team,
             waker,
             next_ticket: 0,
@@ -106,6 +112,23 @@ impl ControlPort {
                 }
             }
         }
+    }
+
+    /// A request may name a robot or an object as the user wrote it.
+    fn resolve_names(&self, request: &mut Request) {
+        let names = match request {
+            Request::Leave { robot: name } | Request::Join { robot: name } | Request::Remove { name } => {
+                std::slice::from_mut(name)
+            }
+            Request::PauseRobots(Pause { robots, .. }) | Request::ResumeRobots(Resume { robots }) => robots,
+            _ => return,
+        };
+        let Some(team) = self.present.lock().unwrap_or_else(PoisonError::into_inner).upgrade() else {
+            return;
+        };
+        let exists =
+            |name: &Name| team.objects.iter().chain(&team.domain.constants).any(|it| it.name == *name);
+        names.iter_mut().for_each(|name| *name = self.names.resolved_object(name, exists));
     }
 
     fn archive_finished(&mut self) -> io::Result<()> {
@@ -232,7 +255,8 @@ impl Port<Standing> for ControlPort {
         let mut inputs = Vec::new();
         // Only those that are there now: a client that is answered here may call again at once.
         for _ in 0..self.calls.len() {
-            let Ok((request, client)) = self.calls.try_recv() else { break };
+            let Ok((mut request, client)) = self.calls.try_recv() else { break };
+            self.resolve_names(&mut request);
             // The socket has answered it from the bulletin.
             if matches!(request, Request::Status { .. }) && client.is_closed() {
                 continue;

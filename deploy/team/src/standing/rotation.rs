@@ -101,6 +101,7 @@ impl Summary {
             | Entry::Heard { .. }
             | Entry::InDoubt { .. }
             | Entry::Injected(_)
+            | Entry::Killed { .. }
             | Entry::Lost { .. }
             | Entry::Metrics(_)
             | Entry::Model(_)

@@ -7,6 +7,12 @@ use serde::{Deserialize, Serialize};
 pub struct Injected {
     /// As it was asked for: `kill robot2 before 3`.
     pub fault: String,
+    /// Its position among the run's faults, from 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub number: Option<u32>,
+    /// The logical time that it names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<f64>,
     /// Whom it was aimed at, where that is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub target: Option<String>,
@@ -80,6 +86,16 @@ pub struct Refused {
     pub cause: String,
     /// In words, with the missing facts.
     pub reason: String,
+    /// The logical time of a refusal that is final.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time: Option<f64>,
+}
+
+impl Refused {
+    /// Whether the robot only has to ask again.
+    pub fn is_transient(&self) -> bool {
+        matches!(self.cause.as_str(), "stale_epoch" | "too_early")
+    }
 }
 
 /// See [`Entry::Happened`](super::Entry::Happened).

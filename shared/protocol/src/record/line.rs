@@ -43,7 +43,8 @@ impl RawLine {
         Some(RawLine { t, by, kind_and_text: [&*kind, text].concat().into(), kind_length: kind.len() })
     }
 
-    fn kind(&self) -> &str {
+    /// As it is written, such as `applied`.
+    pub fn kind(&self) -> &str {
         &self.kind_and_text[..self.kind_length]
     }
 

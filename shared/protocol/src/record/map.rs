@@ -18,6 +18,9 @@ pub struct MapEntry {
     pub direct: bool,
     /// The predicates that say where a robot is, with the index of the robot's argument.
     pub robot_at: BTreeMap<String, usize>,
+    /// The actions that move their robot.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub moves: BTreeSet<String>,
     /// The other predicates that may say where an object is or who carries it.
     pub object_at: Vec<String>,
     /// For those of them that say who carries a load, the index of the load's argument.

@@ -8,6 +8,7 @@
 
 mod deeds;
 mod details;
+mod jobs;
 mod line;
 mod map;
 mod setting;
@@ -20,6 +21,7 @@ use serde::{Deserialize, Serialize};
 use crate::outage::OutageCause;
 pub use deeds::{Applied, Change, Happened, Injected, Ordered, Refused, TimedFact};
 pub use details::{ApiObject, Restriction, RestrictionCause, StageEntry};
+pub use jobs::{JobResult, JobState};
 pub use line::{Line, RawLine};
 pub use map::MapEntry;
 pub use setting::{Begin, Clock, Placed, Robot, Room, Task};
@@ -78,6 +80,8 @@ pub enum Entry {
         epoch: u64,
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         lost: Vec<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        time: Option<f64>,
     },
     /// A robot took an order that it did not know.
     Ordered { epoch: u64, order: Ordered, count: u32 },
@@ -184,6 +188,8 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         end: Option<f64>,
     },
+    /// A fault has killed a robot, and the team notices that at once.
+    Killed { robot: String, time: f64 },
     /// A silent robot counts as lost from this logical time on.
     Detected { robot: String, time: f64 },
     /// Such a robot has rejoined the team.

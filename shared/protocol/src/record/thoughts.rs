@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::jobs::JobResult;
+
 /// See [`Entry::Understood`](super::Entry::Understood).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Understood {
@@ -106,6 +108,9 @@ pub struct PlannedStep {
     /// Sub-tasks that it serves.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub subtasks: Vec<String>,
+    /// The jobs that it does. The way there does none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<String>,
 }
 
 /// Another robot's step.
@@ -161,6 +166,9 @@ pub struct Outcome {
     pub bound: f64,
     /// `sr`, `gcr`, `exe`, and after a success `ru` and `eff`.
     pub metrics: Vec<(String, f64)>,
+    /// What has become of each job.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<JobResult>,
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes references")]

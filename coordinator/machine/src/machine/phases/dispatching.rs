@@ -7,8 +7,10 @@ use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::deadlines::late;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::allocation::Allocation;
+use lamma_planning::plan::job_index::JobIndex;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
 use lamma_protocol::message::{EventKind, Order};
+use lamma_protocol::timing::Rounding;
 use lamma_protocol::{StepIndex, counted};
 
 use crate::machine::Coordinator;
@@ -85,13 +87,14 @@ impl Coordinator {
             return self.finish(OutcomeKind::Error, Some(why));
         }
         self.note_wait_before(&plan);
-        self.announce(allocation);
-        self.write_team_plan(&plan, bound);
-        let proved = if bound > 0.0 { format!(" (no plan is shorter than {bound})") } else { String::new() };
-        self.event(
-            EventKind::Note,
-            format!("{}, makespan {}{proved}", counted(plan.timeline.len(), "step"), plan.makespan),
-        );
+        let index = JobIndex::new(&self.config.team, &self.timing);
+        self.announce(allocation, &index);
+        self.write_team_plan(&plan, bound, &index);
+        let rounding = Rounding { is_in_seconds: self.timing.is_in_seconds };
+        let (makespan, least) = (rounding.time(plan.makespan), rounding.bound(bound));
+        let proved = if least > 0.0 { format!(" (no plan is shorter than {least})") } else { String::new() };
+        let steps = counted(plan.timeline.len(), "step");
+        self.event(EventKind::Note, format!("{steps}, makespan {makespan}{proved}"));
         self.book(plan.timeline.iter().map(|step| &step.act), Ledger::expect);
         self.mission.kept.clear();
         self.mission.plan_epoch = self.fleet.epoch;

@@ -131,6 +131,7 @@ impl Service {
             args: committed.step.act.args.iter().skip(1).map(own).collect(),
             after: gates.map(|gate| Gate { robot: self.name_of(gate.agent), step: gate.done.0 }).collect(),
             subtasks: subtask.into_iter().collect(),
+            jobs: Vec::new(),
             robot,
         }
     }

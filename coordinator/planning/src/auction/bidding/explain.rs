@@ -13,6 +13,7 @@ use crate::mission::result::{Declined, Origin};
 use crate::plan::Plan;
 use crate::plan::allocation::{Allocation, AllocationRule, PackageSpec};
 use crate::plan::award::{Award, MODELS_CHOICE};
+use crate::plan::inability;
 use crate::plan::lots::Lot;
 use crate::plan::request::LeftOut;
 use crate::plan::request::Planned;
@@ -34,8 +35,12 @@ impl Market<'_> {
                 // Kept from the last plan.
                 continue;
             }
-            let steps = || steps.iter().map(|&at| &plan.steps[at]);
-            let members: BTreeSet<usize> = steps().map(|step| step.agent).collect();
+            let acts = Vec::from_iter(steps.iter().map(|&at| plan.steps[at].action.act.clone()));
+            let members = self.workers(&plan, lot, &steps);
+            let refusals = record.refusals.iter().filter(|(member, _)| !members.contains(member));
+            let unable = Vec::from_iter(refusals.map(|(member, why)| {
+                inability::explain(self.model, *member, &self.task.lots[lot].goal, &acts, why)
+            }));
             for &winner in &members {
                 let award = Award {
                     subgoal,
@@ -43,16 +48,15 @@ impl Market<'_> {
                     winner,
                     named: self.task.named.get(&subgoal).is_some_and(|named| named.contains(&winner)),
                     bids: record.bids.iter().map(|(&member, bid)| (member, bid.1.ceil() as u64)).collect(),
-                    unable: record
-                        .refusals
-                        .clone()
-                        .into_iter()
-                        .filter(|(member, _)| !members.contains(member))
-                        .collect(),
-                    example: steps().map(|step| step.action.act.clone()).collect(),
+                    unable: unable.clone(),
                 };
                 let mut entry = award.tell(&self.model.team, &self.request.subgoals[subgoal].id);
-                if let Some(why) = self.why(lot, winner, &members, plan.origin).filter(|_| !award.named) {
+                let has_crew = |act: &&GroundAct| self.model.members_in(&act.args).nth(1).is_some();
+                let is_in_crew =
+                    acts.iter().filter(has_crew).any(|act| act.args.contains(self.model.name(winner)));
+                if let Some(why) =
+                    self.why(lot, winner, &members, is_in_crew, plan.origin).filter(|_| !award.named)
+                {
                     entry.why = why.into();
                 }
                 is_by_model |= !award.named && self.is_models_choice(lot, winner);
@@ -90,12 +94,26 @@ impl Market<'_> {
             is_by_model,
             origin,
             left_out,
-            has_chosen: self.has_chosen || self.is_project,
+            has_chosen: self.has_chosen,
             unrestored: Vec::new(),
             has_traffic: self.has_traffic,
             allocator: self.allocator,
             declined,
         }
+    }
+
+    /// Who does a lot: whole crews, but no robot that only drives out of the way.
+    fn workers(&self, plan: &Plan, lot: usize, steps: &[usize]) -> BTreeSet<usize> {
+        let achieves = |at: &usize| plan.trace.achievers[lot].as_ref().is_some_and(|all| all.contains(at));
+        let mut workers = BTreeSet::new();
+        for at in steps {
+            let act = &plan.steps[*at].action.act;
+            if achieves(at) || !self.model.is_move(act) {
+                workers.insert(plan.steps[*at].agent);
+                workers.extend(self.model.members_in(&act.args));
+            }
+        }
+        if workers.is_empty() { steps.iter().map(|&at| plan.steps[at].agent).collect() } else { workers }
     }
 
     /// Why a member works on a lot. `None` if comparing the bids explains the award.
@@ -104,6 +122,7 @@ impl Market<'_> {
         lot: usize,
         member: usize,
         members: &BTreeSet<usize>,
+        is_in_crew: bool,
         origin: Origin,
     ) -> Option<&'static str> {
         let record = &self.bid_records[lot];
@@ -124,6 +143,7 @@ impl Market<'_> {
                     "according to the bids and estimated distances, this lets the team finish earliest"
                 }
             }
+            _ if is_in_crew => "it is a member of a crew that this job needs",
             Origin::Robots => "its plan for another sub-task contributes to this one",
             Origin::Improved if !self.model.objective.is_makespan() => {
                 "the coordinator found a plan with a better metric value than the bids, and this is the \
@@ -166,13 +186,23 @@ impl Market<'_> {
         for step in schedule.timeline.iter().filter(|step| team.is_channel(step.member)) {
             let lots = of_equipment.get_mut(&ground_act(&step.act)).and_then(VecDeque::pop_front);
             let subgoals = lots.map(|lots| self.subgoals_of(lots)).unwrap_or_default();
-            ends.push(PackageEnd { subgoals, member: step.member, done: step.index.next(), idle: false });
+            ends.push(PackageEnd {
+                subgoals,
+                member: step.member,
+                done: step.index.next(),
+                ..PackageEnd::default()
+            });
         }
         for (member, served) in own {
             let mut done = StepIndex(0);
             for job in served.chunk_by(|a, b| a == b) {
                 done.0 += job.len() as u32;
-                ends.push(PackageEnd { subgoals: self.subgoals_of(job[0]), member, done, idle: false });
+                ends.push(PackageEnd {
+                    subgoals: self.subgoals_of(job[0]),
+                    member,
+                    done,
+                    ..PackageEnd::default()
+                });
             }
         }
         // The work for an intermediate goal is over once all its packages have ended. So a goal that takes no step needs
@@ -190,6 +220,7 @@ impl Market<'_> {
                     member,
                     done,
                     idle: true,
+                    restores: None,
                 }));
             }
         }

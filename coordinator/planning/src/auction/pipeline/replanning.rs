@@ -115,8 +115,9 @@ async fn search<'a>(quick: &Sold<'a>, afresh: &'a Request) -> Option<Sold<'a>> {
     };
     let has_inserted = allocated.as_ref().is_some_and(|new| new.market.has_inserted);
     let Sold { mut market, plan } = allocated.filter(is_better).unwrap_or_else(|| {
-        let Market { allocator, is_scheduled, is_project, has_traffic, .. } = quick.market;
-        let market = Market { allocator, is_scheduled, is_project, has_traffic, ..attempts.market() };
+        let Market { allocator, is_scheduled, is_project, has_chosen, has_traffic, .. } = quick.market;
+        let market =
+            Market { allocator, is_scheduled, is_project, has_chosen, has_traffic, ..attempts.market() };
         Sold { market, plan: quick.plan.clone() }
     });
     market.has_inserted = has_inserted;

@@ -27,6 +27,7 @@ use crate::plan::model::Model;
 use crate::plan::postpone::postponed;
 use crate::plan::request::{Planned, Request};
 use crate::plan::task::DecomposedTask;
+use crate::plan::team_plan::PackageEnd;
 
 /// The most states that a bid for one literal expands. Restoring is optional, and must not hold up the work.
 const EXPANSIONS: u64 = 1_000;
@@ -423,23 +424,28 @@ pub(super) fn assign_restoring_steps(planned: &mut Planned, request: &Request) {
         let served = related.find_map(|step| {
             let own =
                 plan.ends.iter().filter(|it| !it.idle && it.member == step.member && it.done > step.index);
-            let subgoal = own.min_by_key(|it| it.done)?.subgoals.first()?;
+            let package = own.min_by_key(|it| it.done)?;
+            let subgoal = package.restores.as_ref().or(package.subgoals.first())?;
             step.act.args.iter().any(|arg| objects.contains(arg)).then_some(*subgoal)
         });
         let owner = served.and_then(lasting_after).or_else(|| subgoals.iter().rposition(|it| it.lasting));
         let (Some(subgoal), member) = (owner, end.member) else { continue };
-        if !plan.ends.iter().any(|it| it.member == member && !it.idle && it.subgoals.contains(&subgoal)) {
-            planned.awards.push(award_for_restoring(request, subgoal, member));
+        let restored = served.unwrap_or(subgoal);
+        let serves =
+            |it: &PackageEnd| it.restores.map_or(it.subgoals.contains(&restored), |it| it == restored);
+        if !plan.ends.iter().any(|it| it.member == member && !it.idle && serves(it)) {
+            planned.awards.push(award_for_restoring(request, restored, member));
         }
         plan.ends[index].subgoals.push(subgoal);
+        plan.ends[index].restores = Some(restored);
     }
 }
 
 /// Explains why a robot has steps for a sub-goal whose work others do.
 fn award_for_restoring(request: &Request, subgoal: usize, winner: usize) -> Awarded {
     let Subgoal { id, goal, .. } = &request.subgoals[subgoal];
-    let (bids, unable, example) = Default::default();
-    let award = Award { subgoal, goal: goal.clone(), winner, named: false, bids, unable, example };
+    let (bids, unable) = Default::default();
+    let award = Award { subgoal, goal: goal.clone(), winner, named: false, bids, unable };
     let mut entry = award.tell(&request.team, id);
     entry.why = "it restores what was changed during the work".into();
     entry

@@ -128,7 +128,7 @@ fn schedule_trials<'a>(attempts: &mut Attempts<'a>) -> Option<Sold<'a>> {
     let planned = crews::plan(&mut task, Budget::new(request, countdown, cancel));
     attempts.no_crews = planned.as_ref().err().map(|why| Unfit::Crew(why.to_string()));
     let plan = planned.ok()??;
-    let market = Market { is_scheduled: true, is_project: true, ..attempts.market() };
+    let market = Market { is_scheduled: true, is_project: true, has_chosen: true, ..attempts.market() };
     Some(Sold { market, plan })
 }
 
@@ -189,7 +189,9 @@ pub(crate) async fn give_up_late_lots(attempts: &mut Attempts<'_>) -> Result<(),
         let Some(late) = failed.into_iter().find(|lot| !attempts.dropped.contains_key(lot)) else { break };
         let (task, lot) = (attempts.market().task, &attempts.lots[late]);
         let reason = match task.deadline(lot) {
-            Some(due) => crowded_out(&task.job_name(lot), &task.jobs().time_text(due.time), false),
+            Some(due) => {
+                crowded_out(&task.job_name(lot), &task.jobs().time_text(due.time), task.model.has_shifts())
+            }
             None => LeftOut::new(attempts.why.clone(), false),
         };
         attempts.dropped.insert(late, reason);

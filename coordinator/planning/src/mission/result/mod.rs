@@ -2,7 +2,6 @@
 
 mod details;
 mod deviation;
-mod jobs;
 mod tidy;
 
 use serde::{Deserialize, Serialize};
@@ -11,7 +10,7 @@ pub use super::reading::Reading;
 pub use details::{Declined, Details, Origin, PlanDetails, UnderstoodDetails};
 pub use deviation::MemberLoss;
 pub use deviation::{Deviation, DeviationCode};
-pub use jobs::{JobResult, JobState};
+pub use lamma_protocol::record::{JobResult, JobState};
 pub use tidy::{LeftFact, TidyResult};
 
 /// How a run ended.

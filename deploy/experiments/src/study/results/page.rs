@@ -1,6 +1,7 @@
 //! A study's `report.html`, with its answer, warnings, figures and tables: one file without scripts, which needs no
 //! network.
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use lamma_plot::escaped;
 
 use super::figures::Figure;
@@ -9,18 +10,22 @@ use crate::study::host::Host;
 use crate::table::Table;
 
 const STYLE: &str = "
-body { font: 16px/1.5 system-ui, sans-serif; color: #1a1a1a; background: #fff; max-width: 68rem; margin: 2rem auto; padding: 0 1rem; }
+:root { color-scheme: light dark; }
+body { font: 16px/1.5 system-ui, sans-serif; color: light-dark(#1a1a1a, #e6e7ea); background: light-dark(#fff, #16181c); max-width: 68rem; margin: 2rem auto; padding: 0 1rem; }
 .answer { font-size: 1.3rem; overflow-wrap: anywhere; }
-.warnings { border-left: 4px solid #d55e00; background: #fdf4ee; padding: 0.5rem 1rem 0.5rem 2rem; overflow-wrap: anywhere; }
+.warnings { border-left: 4px solid #d55e00; background: light-dark(#fdf4ee, #2e2120); padding: 0.5rem 1rem 0.5rem 2rem; overflow-wrap: anywhere; }
 figure { margin: 2rem 0; }
-svg { max-width: 100%; height: auto; }
-figcaption, .note { color: #555; font-size: 0.9rem; margin: 0.2rem 0; }
+/* A figure keeps its size and scrolls, since its labels would otherwise be too small on a phone. */
+svg { display: block; }
+@media (min-width: 60rem) { svg { max-width: 100%; height: auto; } }
+@media (prefers-color-scheme: dark) { svg { filter: invert(0.91) hue-rotate(180deg); } }
+figcaption, .note { color: light-dark(#555, #a4abb6); font-size: 0.9rem; margin: 0.2rem 0; overflow-wrap: anywhere; }
 h3::first-letter { text-transform: uppercase; }
 .scroll, pre { overflow-x: auto; }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
-th, td { padding: 0.15rem 0.8rem; text-align: left; border-bottom: 1px solid #ddd; white-space: nowrap; }
+th, td { padding: 0.15rem 0.8rem; text-align: left; border-bottom: 1px solid light-dark(#ddd, #343941); white-space: nowrap; }
 .number { text-align: right; }
-pre { background: #f5f5f5; padding: 1rem; }
+pre { background: light-dark(#f5f5f5, #2a2e35); padding: 1rem; }
 ";
 
 const METHOD: &str = "Every method runs on the same cases. A case is a world with its faults, generated \
@@ -51,8 +56,11 @@ impl Page<'_> {
         };
         let figure = |Figure { name, caption, svg, .. }: &Figure| {
             let (caption, name) = (escaped(caption), escaped(name));
+            // The page may be copied without its folder.
+            let file = BASE64_STANDARD.encode(svg);
             format!(
-                "<figure>\n{svg}<figcaption>{caption} <code>figures/{name}.svg</code></figcaption>\n</figure>\n"
+                "<figure>\n<div class=\"scroll\">{svg}</div><figcaption>{caption} <a download=\"{name}.svg\" \
+                 href=\"data:image/svg+xml;base64,{file}\">Save figures/{name}.svg</a></figcaption>\n</figure>\n"
             )
         };
         let figures = String::from_iter(self.figures.iter().map(figure));

@@ -139,7 +139,7 @@ fn a_hung_door_a_closed_lane_a_rule_and_stopped_robots_are_on_the_first_screen()
         &mut browser,
         "!document.querySelector('#attention li, .frame .restriction, .robot.restricted')",
     );
-    assert!(browser.text("#trouble").contains("laundrydoor is overdue at plan time"));
+    assert!(browser.text("#trouble").contains("laundrydoor is overdue at real time"));
     assert!(browser.text("#trouble").contains("Resolved after"));
 
     for width in [390, 1300] {

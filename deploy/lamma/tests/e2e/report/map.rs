@@ -137,7 +137,7 @@ fn a_death_is_one_card_and_names_with_markup_stay_text() {
     assert_eq!(browser.ask("[document.images.length, document.title]"), json!([0, "Run report · lamma"]));
     assert_eq!(browser.text(".robot.lost title"), format!("{markup}r1"));
     assert!(browser.text(".roster").contains(&format!("{markup}r1 lost")));
-    assert_eq!(browser.ask("document.querySelectorAll('#trouble li').length"), 1);
+    assert_eq!(browser.ask("document.querySelectorAll('.trouble > li').length"), 1);
     let parsed = format!("new DOMParser().parseFromString({}, 'image/svg+xml')", json!(image));
     assert_eq!(browser.ask(&format!("{parsed}.querySelectorAll('parsererror, img').length")), 0);
     assert_eq!(browser.ask(&format!("{parsed}.querySelectorAll('animateTransform').length")), 3);

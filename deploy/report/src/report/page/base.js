@@ -113,6 +113,12 @@ function folded(name, attributes, items, count, what) {
     && h('details', {}, h('summary', {}, plural(items.length - count, `more ${what}`)), h(name, attributes, items.slice(count)))];
 }
 
+/** Content that is made when it is first unfolded, since a large run has much of it. */
+function onDemand(summary, make) {
+  const details = h('details', { toggle: () => details.childElementCount === 1 && details.append(make()) }, h('summary', {}, summary));
+  return details;
+}
+
 /** Puts `part` into `slot`, unless the same is there. What the reader has unfolded stays open. */
 function fill(slot, part) {
   if (!part) return slot.replaceChildren();

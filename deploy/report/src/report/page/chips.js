@@ -39,7 +39,9 @@ function chipLayer(stacks, map, camera, covered) {
     const boxes = [...map.lanes.length || map.targets.length ? [[left, level]] : [], [centred, above], [left, level], [right, level], [centred, below], [centred, below + CHIP_PX], [centred, above - CHIP_PX],
       [right, above], [left, above], [right, below], [left, below]].map(([x, y]) => ({ x, y, width, height }));
     const frame = { x: 0, y: 0, width: camera.width, height: camera.height };
-    const box = least(boxes, box => Math.round(taken.reduce((sum, other) => sum + sharedArea(box, other), 3 * (width * height - sharedArea(box, frame)))));
+    const isInView = sharedArea({ x, y, width: 1, height: 1 }, frame) > 0;
+    const inFrame = box => isInView ? { ...box, x: clamp(box.x, 1, camera.width - width - 1), y: clamp(box.y, 1, camera.height - height - 1) } : box;
+    const box = inFrame(least(boxes, box => Math.round(taken.reduce((sum, other) => sum + sharedArea(box, other), 3 * (width * height - sharedArea(box, frame))))));
     taken.push(box);
     return chips.map(({ text, kind, marks }, i) => chip(text, kind, box.x + (width - chipWidth(text, marks)) / 2, box.y + i * CHIP_PX, marks));
   });

@@ -19,7 +19,10 @@ class Clock {
     this.speed = h('select', { 'aria-label': 'Speed', change: () => this.rate && this.play() },
       [0.25, 1, 4, 16].map(factor => h('option', { value: factor, selected: factor === 1 }, `${factor}×`)));
     this.label = h('span', { class: 'number soft', title: 'Plan time follows the durations in the domain. Unlike real time, it stands still while no step runs.' });
-    this.element = h('div', { class: 'player' }, this.button, this.slider, this.label, this.speed);
+    this.present = h('button', { type: 'button', id: 'present', hidden: true, click: () => this.seek(this.length) }, 'Now');
+    this.element = h('div', { class: 'player' }, this.button, this.slider, this.present, this.label, this.speed);
+    // Nothing has the focus on a fresh page.
+    document.addEventListener('keydown', event => event.key === ' ' && event.target === document.body && this.key(event));
   }
 
   show(run) {
@@ -29,6 +32,10 @@ class Clock {
     this.length = run.length;
     this.slider.min = run.from;
     this.slider.max = run.length;
+    this.present.hidden = !run.live;
+    // The slider would change its length under the pointer if the label did.
+    const longest = !run.unitSeconds ? run.length.toFixed(1) : run.length * run.unitSeconds < 60 ? '00.0 s' : run.length * run.unitSeconds < 3600 ? '00 min 00 s' : '000 h 00 min';
+    this.label.style.width = `${Math.ceil(textWidth(`${longest} of ${run.duration(run.length)}`.replace(/\d/g, '0'), 14.5)) + 4}px`;
     this.stride = median(run.steps.slice(-1000).map(step => step.end - step.start)) || 1;
     // A report opens where the map shows what is still wrong.
     const opensAtEnd = follows || run.restrictions.some(({ ended }) => ended === null);
@@ -39,8 +46,9 @@ class Clock {
   set(time) {
     this.time = clamp(time, this.run.from, this.length);
     this.slider.value = this.time;
-    this.label.textContent = `Plan time ${this.run.unitSeconds ? this.run.duration(this.time) : this.time.toFixed(1)} of ${this.run.duration(this.length)}`;
-    this.slider.setAttribute('aria-valuetext', this.label.textContent);
+    this.label.textContent = `${this.run.unitSeconds ? this.run.duration(this.time) : this.time.toFixed(1)} of ${this.run.duration(this.length)}`;
+    this.slider.setAttribute('aria-valuetext', `Plan time ${this.label.textContent}`);
+    this.present.disabled = this.time >= this.length || Boolean(this.catchingUp);
     this.listeners.forEach(listener => listener(this.time));
   }
 

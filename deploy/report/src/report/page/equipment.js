@@ -1,8 +1,6 @@
 // The equipment by its names. The event log gives its steps to numbered channels, which any door or machine may use.
 
 const THE_EQUIPMENT = 'the equipment';
-/** The channels of one process are reported as lost within this time. */
-const LOST_TOGETHER_US = 1e6;
 
 const isChannel = name => /^equipment\.\d+$/.test(name);
 /** The id of an attempt begins with a channel's name, and stays as it is. */
@@ -18,16 +16,8 @@ function equipmentNamer({ map, handled }) {
     ?? [action, ...args.filter(arg => places.has(lower(arg)))].join(' ');
 }
 
-/** The lines with the equipment's names in place of its channels. */
-function namingEquipment(lines, nameOf) {
-  let lostAt = -Infinity;
-  return lines.flatMap(line => {
-    if (line.kind === 'replanned') return { ...line, why: withoutChannels(line.why) };
-    if (!isChannel(line.robot)) return line;
-    if (line.kind === 'lost') {
-      if (line.t - lostAt < LOST_TOGETHER_US) return [];
-      lostAt = line.t;
-    }
-    return { ...line, robot: line.action ? nameOf(line) : THE_EQUIPMENT, steps_done: undefined };
-  });
+/** A line with the equipment's name in place of its channel. */
+function namingEquipment(line, nameOf) {
+  if (line.kind === 'replanned') return { ...line, why: withoutChannels(line.why) };
+  return isChannel(line.robot) ? { ...line, robot: line.action ? nameOf(line) : THE_EQUIPMENT } : line;
 }

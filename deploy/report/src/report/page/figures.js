@@ -22,7 +22,7 @@ function figures(run) {
   const cards = outcome.metrics.map(([key, value]) => [...(METRICS[key] || [key, '']), number(value)]);
   const unit = run.unitSeconds ? 'according to the durations in the domain' : 'in time steps: each action takes one step unless the domain specifies a duration';
   cards.push(['Makespan', `How long the team took, ${unit}.`, run.duration(outcome.makespan)]);
-  cards.push(['Bound', 'Proven lower bound on the makespan for this team and initial state.', run.duration(outcome.bound)]);
+  if (outcome.bound > 0) cards.push(['Bound', 'Proven lower bound on the makespan for this team and initial state.', run.duration(outcome.bound)]);
   const asked = run.of('model');
   const tokens = asked.reduce((sum, call) => sum + call.prompt_tokens + call.completion_tokens, 0);
   if (tokens) cards.push(['Tokens', 'Input and output tokens of the language model.', String(tokens)]);

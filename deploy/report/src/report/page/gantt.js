@@ -3,7 +3,9 @@
 /** With more steps in view, a row is drawn as stretches of working and of driving. */
 const MOST_BARS = 1200;
 const MOST_ARROWS = 60;
-const MOST_OUTAGES = 200;
+const MOST_DEADLINE_MARKS = 400;
+const DEADLINES_IN_VIEW = 4;
+const MOST_DEADLINES_LISTED = 40;
 const CHART_PX = 400;
 
 class Timeline {
@@ -41,14 +43,21 @@ class Timeline {
     this.rowHeight = this.rows.length <= 4 ? 56 : this.rows.length <= 8 ? 48 : this.rows.length <= 16 ? 24 : 13;
     const work = run.planned.reduce((end, step) => Math.max(end, step.end), Math.max(run.from + 1, run.length));
     // A distant deadline would squeeze the bars; it is listed below the chart.
-    this.literals = run.literals.filter(literal => literal.time <= 1.5 * work);
-    this.end = [...this.literals, ...run.arrivals].reduce((end, { time }) => Math.max(end, time), work);
+    this.deadlines = run.deadlines.filter(job => job.deadline <= 1.5 * work);
+    // The literals that are the jobs' deadlines are shown as those.
+    const due = new Set(run.deadlines.map(job => job.deadline));
+    const others = run.literals.filter(literal => literal.holds || !due.has(literal.time));
+    this.literals = others.filter(literal => literal.time <= 1.5 * work);
+    this.end = [...this.literals, ...run.arrivals, ...this.deadlines.map(job => ({ time: job.deadline }))].reduce((end, { time }) => Math.max(end, time), work);
     if (!this.chosen) this.panel.textContent = run.steps.length ? '' : 'This is the plan. No steps were executed.';
     const idle = run.team.filter(robot => !busy(robot)).map(robot => robot.name);
+    const deadlines = run.deadlines.toSorted((a, b) => (a.state === 'done') - (b.state === 'done') || a.deadline - b.deadline);
+    const lines = [...deadlines.map(job => [`deadline ${deadlineState(job)}`, deadlineText(run, job)]),
+      ...others.map(literal => [literal.holds ? 'opening' : 'closing', timedFact(run, literal)])].slice(0, MOST_DEADLINES_LISTED);
     fill(this.notes, h('div', {}, bottleneckOf(run),
-      run.literals.length > 0 && h('ul', { class: 'legend', id: 'deadlines' }, run.literals.slice(0, 40).map(literal =>
-        h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(this.run, literal)))),
-      idle.length > 0 && h('p', {}, `${few(idle)} performed no steps.`), arrivalTable(run), outageTable(run), stepTable(run)));
+      lines.length > 0 && h('div', { id: 'deadlines' },
+        folded('ul', { class: 'legend' }, lines.map(([kind, text]) => h('li', { class: `key ${kind}` }, text)), DEADLINES_IN_VIEW, 'time')),
+      idle.length > 0 && h('p', {}, `${few(idle)} performed no steps.`)));
     this.draw();
     return this.element;
   }
@@ -72,8 +81,8 @@ class Timeline {
     const first = Math.floor(this.rowsBox.scrollTop / rowHeight);
     const inView = rows.slice(first, first + Math.ceil(CHART_PX / rowHeight) + 1);
     const overlaps = step => step.end >= this.start && step.start <= this.start + this.span;
-    const steps = inView.flatMap(robot => robot.steps.filter(overlaps)).sort((a, b) => a.index - b.index);
-    const detailed = steps.length <= MOST_BARS && this.clock.stride * this.unit >= 4;
+    const bars = inView.flatMap(robot => robot.steps.filter(overlaps).map(step => [step, robot.name])).sort(([a], [b]) => a.index - b.index);
+    const detailed = bars.length <= MOST_BARS && this.clock.stride * this.unit >= 4;
     const step = run.unitSeconds ? clockStep(90 * run.unitSeconds / this.unit) / run.unitSeconds : roundStep(60 / this.unit);
     const every = Math.max(run.timed ? 0.1 : 1, step);
     const ticks = [];
@@ -86,11 +95,12 @@ class Timeline {
     this.svg.replaceChildren(...[
       ticks.map(t => vertical(t, 'tick')),
       inView.map(robot => this.row(robot, overlaps, detailed)),
-      steps.filter(step => detailed || step.index === this.chosen?.index).map(step => this.bar(step)),
+      bars.filter(([step]) => detailed || step.index === this.chosen?.index).map(([step, robot]) => this.bar(step, robot)),
       this.critical.checked && this.criticalPath(overlaps),
-      detailed && this.arrows(steps),
-      this.literals.map(literal => vertical(literal.time, literal.holds ? 'opening' : 'deadline', timedFact(this.run, literal))),
-      run.of('replanned').slice(-50).map(line => vertical(line.at, 'anew', `Replanned: ${line.why}`)),
+      detailed && this.arrows(unique(bars.map(([step]) => step))),
+      this.literals.map(literal => vertical(literal.time, literal.holds ? 'opening' : 'closing', timedFact(run, literal))),
+      this.deadlineMarks(inView, height),
+      run.account.replans.filter(({ time, why }) => time !== null && why).map(({ time, why }) => vertical(time, 'anew', `Replanned: ${withoutChannels(why)}`)),
       run.arrivals.map(({ time, goal }) => vertical(time, 'arrival', `${goal} arrived at ${run.duration(time)}`)),
       s('rect', { class: 'names', width: this.left - 2, height }),
       inView.map(robot => [this.marks(robot), s('text', { x: 6, y: this.y(robot.name) + this.barHeight / 2 + 4, class: 'name' },
@@ -100,12 +110,22 @@ class Timeline {
     this.placePlayhead();
   }
 
+  /** A deadline that was met is marked in the rows of the job's robots, and one that was missed across all rows. */
+  deadlineMarks(inView, height) {
+    const names = new Set(inView.map(robot => robot.name));
+    const marks = this.deadlines.filter(({ deadline }) => deadline >= this.start && deadline <= this.start + this.span).flatMap(job => job.robots.length
+      ? job.robots.filter(name => names.has(name)).map(name => [job, this.y(name) - 3, this.y(name) + this.barHeight + 3]) : [[job, 0, height]]);
+    return marks.slice(0, MOST_DEADLINE_MARKS).map(([job, y1, y2]) =>
+      s('line', { class: `deadline ${deadlineState(job)}`, x1: this.x(job.deadline), x2: this.x(job.deadline), y1, y2 }, s('title', {}, deadlineText(this.run, job))));
+  }
+
   /** A robot's plan and waits, and its steps where they are too small to be bars. */
   row(robot, overlaps, detailed) {
     const y = this.y(robot.name);
     const lines = (spans, at) => joined(spans, 0.5 / this.unit).map(([from, to]) => `M${this.x(from)} ${at}H${this.x(to)}`).join('');
     const spans = steps => steps.filter(overlaps).map(step => [step.start, step.end]);
-    const waits = robot.steps.filter(step => step.waited > 0).map(step => ({ start: step.start - step.waited, end: step.start }));
+    const waits = robot.intervals.flatMap(([start, state], i) =>
+      ACTIVITIES[state] === 'waiting' ? { start, end: robot.intervals[i + 1]?.[0] ?? this.run.length } : []);
     const middle = y + this.barHeight / 2;
     const stretches = kind => s('path', { class: `stretch ${kind}`, style: `--c:${robot.colour}`, 'stroke-width': this.barHeight,
       d: lines(spans(robot.steps.filter(step => (step.kind === 'driving') === (kind === 'driving'))), middle) });
@@ -115,18 +135,18 @@ class Timeline {
       !detailed && [stretches('driving'), stretches('working')]];
   }
 
-  bar(step) {
+  bar(step, robot) {
     const x = Math.max(this.left - 4, this.x(step.start));
     const width = Math.max(2, this.x(step.end) - x - 1);
-    const [verb, rest] = VERBS[step.action] ? [VERBS[step.action][0], shortName(step.args[0] || '', true)] : [step.action, this.destination(step) ?? step.args.join(' ')];
+    const [verb, rest] = VERBS[step.action] ? [VERBS[step.action][0], shortName(step.args[0] || '', true)] : [step.action, this.destination(step) ?? step.args.filter(arg => !step.crew.includes(arg)).join(' ')];
     const texts = width < 44 ? [] : this.barHeight > 30
       ? [s('text', { x: 4, y: this.barHeight / 2 - 3 }, shorten(verb, width - 5, 11)),
         s('text', { x: 4, y: this.barHeight / 2 + 11, class: 'thing' }, shorten(rest, width - 5, 11))]
       : this.barHeight > 11 && s('text', { x: 4, y: 10, class: 'small' }, shorten(`${verb} ${rest}`, width - 5, 10));
     const chosen = step.index === this.chosen?.index;
-    return s('g', { transform: `translate(${x} ${this.y(step.robot)})`, class: `done ${step.kind}${chosen ? ' chosen' : ''}`, role: 'button',
-      tabindex: -1, 'data-step': step.index, style: `--c:${this.run.colour(step.robot)}`,
-      'aria-label': `${step.robot}, ${hasClock(this.run) ? 'from' : 'time step'} ${this.run.when(step)}: ${told(step, true)}` },
+    return s('g', { transform: `translate(${x} ${this.y(robot)})`, class: `done ${step.kind}${chosen ? ' chosen' : ''}`, role: 'button',
+      tabindex: -1, 'data-step': step.index, style: `--c:${this.run.colour(robot)}`,
+      'aria-label': `${robot}, ${hasClock(this.run) ? 'from' : 'time step'} ${this.run.when(step)}: ${told(step, true)}` },
     s('title', {}, told(step)), s('rect', { width: pixel(width), height: this.barHeight, rx: Math.min(5, width / 4, this.barHeight / 4) }), texts);
   }
 
@@ -145,7 +165,7 @@ class Timeline {
 
   /** From the step that was waited for to the one that waited. Of many, only that of the chosen step. */
   arrows(steps) {
-    const waited = steps.filter(step => this.run.steps[step.cause] && this.run.steps[step.cause].robot !== step.robot && step.waited > 0);
+    const waited = steps.filter(step => this.run.steps[step.cause] && !this.run.steps[step.cause].crew.includes(step.robot) && step.waited > 0);
     return waited.filter(step => waited.length <= MOST_ARROWS || step.index === this.chosen?.index).map(step => {
       const before = this.run.steps[step.cause];
       const [x1, x2] = [this.x(before.end) - 2, this.x(step.start)];
@@ -170,9 +190,11 @@ class Timeline {
     });
     const absences = robot.absences.flatMap(([from, to]) => [(to ?? this.end) > this.start
       && s('path', { class: 'gone', d: `M${this.x(Math.max(from, this.start))} ${y}H${this.x(to ?? this.end)}` }),
-    mark(from, 'lost', `${robot.name} was lost${robot.outages.length ? ` at ${this.run.duration(from)}` : ''}`),
-    to !== null && robot.outages.length > 0 && mark(to, 'returned', `${robot.name} returned at ${this.run.duration(to)}`, 'M-4 0-1 3.5 4-3.5')]);
-    return [...outages, ...robot.faults.map(line => mark(line.at, 'refused', `${robot.name}: ${line.reason}`)), ...absences];
+    mark(from, 'lost', `${robot.name} was lost${robot.has_untimed_loss ? '' : ` at ${this.run.duration(from)}`}`),
+    to !== null && !robot.has_untimed_loss && mark(to, 'returned', `${robot.name} returned at ${this.run.duration(to)}`, 'M-4 0-1 3.5 4-3.5')]);
+    // A step that a loss has aborted needs no mark of its own.
+    const failures = robot.faults.filter(line => !robot.absences.some(([from]) => from === line.at));
+    return [...outages, ...failures.map(line => mark(line.at, 'refused', `${robot.name}: ${line.reason}`)), ...absences];
   }
 
   placePlayhead() {
@@ -215,14 +237,15 @@ class Timeline {
     const cause = step.waited > 0 && run.steps[step.cause];
     const changed = step.subtasks && changes(run, step);
     this.panel.replaceChildren(h('div', {},
-      h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`), ` ${hasClock(run) ? 'from' : 'in time step'} ${run.when(step)}, ${time(step.t)} after the start in real time.`),
+      h('p', {}, h('strong', {}, `${list(step.crew)} ${told(step, true)}`), ` ${hasClock(run) ? 'from' : 'in time step'} ${run.when(step)}`,
+        step.kind === 'open' ? '. It has not ended.' : `, ${time(step.t)} after the start in real time.`),
       step.kind === 'aborted' && h('p', { class: 'no' }, 'The step was aborted.'),
       cause && h('p', {}, `The robot waited ${run.duration(step.waited)} until ${cause.robot} ${told(cause, true)}.`),
       goals.length > 0 && h('p', {}, 'Sub-task: ', own(goals.map(subtask => subtask.text).join('; '))),
       changed && h('p', {}, changed.length ? `Effects: ${changed.join('; ')}.` : 'Only the robot’s position changed.')));
     const top = this.rowOf.get(step.robot) * this.rowHeight;
     this.rowsBox.scrollTop = clamp(this.rowsBox.scrollTop, top + this.rowHeight - this.rowsBox.clientHeight, top);
-    this.clock.seek(step.end);
+    this.clock.seek((step.start + step.end) / 2);
     this.draw();
     this.svg.querySelector('.chosen')?.focus({ preventScroll: true });
   }
@@ -254,7 +277,7 @@ const clockStep = least => least <= 10 ? roundStep(least)
   : [15, 30, 60, 120, 300, 600, 900, 1800].find(seconds => seconds >= least) ?? 3600 * roundStep(Math.max(1, least / 3600));
 
 const timedFact = (run, { fact, holds, time }) =>
-  holds ? `${fact} holds from ${run.duration(time)}` : `deadline: ${fact} ends at ${run.duration(time)}`;
+  holds ? `${fact} holds from ${run.duration(time)}` : `${fact} ends at ${run.duration(time)}`;
 
 const hasClock = run => run.timed && run.unitSeconds;
 
@@ -277,36 +300,5 @@ function joined(spans, gap) {
   return all;
 }
 
-function arrivalTable(run) {
-  const rows = run.arrivals.map(({ time, goal }) => [run.duration(time), own(goal)]);
-  return rows.length > 0 && h('details', { id: 'arrivals' }, h('summary', {}, h('span', { class: 'key arrival' }, plural(rows.length, 'goal arrival'))),
-    table('Arrivals', ['Time', 'Goal'], rows), leftOut(run.count('arrived') - run.arrivals.length, 'arrival'));
-}
-
 const toldOutage = (run, { member, cause, start, end }) =>
   `${member} was silent from ${run.duration(start)} ${end === undefined ? 'on' : `to ${run.duration(end)}`} (${cause})`;
-
-function outageTable(run) {
-  const during = (kind, { member, start, end = Infinity }) => {
-    const line = run.of(kind).find(({ robot, time }) => robot === member && start <= time && (kind === 'returned' || time < end));
-    return line?.time;
-  };
-  const rows = run.outages.slice(0, MOST_OUTAGES).map(line => {
-    const lost = during('detected', line);
-    const times = [line.start, line.end, lost, lost === undefined ? undefined : during('returned', { ...line, start: lost + 1e-9 })];
-    return [line.member, line.cause, ...times.map(time => time === undefined ? '–' : run.duration(time))];
-  });
-  return rows.length > 0 && h('details', { id: 'outages' }, h('summary', {}, h('span', { class: 'key silent' }, plural(run.count('outage'), 'outage'))),
-    table('Outages', ['Member', 'Cause', 'From', 'To', 'Lost at', 'Returned at'], rows), leftOut(run.count('outage') - rows.length, 'outage'));
-}
-
-/** Only a small run has its steps' effects in the page. */
-function stepTable(run) {
-  if (!run.details.length) return run.steps.length > 0 && h('p', { class: 'soft' }, h('code', {}, 'lamma logs'), ' lists every step.');
-  const asked = [...run.applied, ...run.refused].sort((a, b) => a.t - b.t);
-  const rows = asked.map(step => step.reason === undefined
-    ? [run.when(step), time(step.t), step.robot, told(step, true), step.subtasks.join(', '), changes(run, step).join('; ')]
-    : ['–', time(step.t), step.robot, h('span', { class: 'no' }, `could not ${told(step)}`), '', step.reason]);
-  return h('details', { id: 'steps' }, h('summary', {}, `All ${asked.length} steps as a table`),
-    table('All steps', ['Plan time', 'Real time', 'Robot', 'Action', 'Sub-task', 'Effects, or reason for failure'], rows));
-}

@@ -56,7 +56,7 @@ function labels(map, at, camera, restricted, covered) {
       [centred, below], [centred, above], [centred, above - 9],
       [right, y + 1], [left, y + 1], [x + 4, above], [x - 4 - width, above]];
     const box = corners.map(([left, top]) => ({ x: left, y: top, width }))
-      .map(box => map.household ? { ...box, x: clamp(box.x, wallLeft, wallRight - width) } : box)
+      .map(box => ({ ...box, x: map.household ? clamp(box.x, wallLeft, wallRight - width) : clamp(box.x, 2, camera.width - width - 2) }))
       .find(box => inFrame(box) && !(isFurniture && coversFloor(box)) && !taken.some(other => overlaps(box, other)));
     if (!box) return [];
     taken.push(box);

@@ -33,6 +33,7 @@ class MapView {
     const keys = ['object', 'open goal', 'delivered', 'waiting', 'step failed', 'lost robot'];
     this.legend = h('ul', { class: 'legend', 'aria-label': 'Legend of the map' }, keys.map(legendKey));
     this.siteLegend = h('div');
+    this.silentKey = legendKey('silent robot');
     this.stoppedKey = legendKey('stopped robot');
     this.beliefKey = legendKey('wrongly believed');
     this.element = section('map', 'Map', null, clock.element, this.frame,
@@ -63,6 +64,7 @@ class MapView {
     const spotsOf = spotFinder(run.map);
     this.restrictions = run.restrictions.map(restriction => ({ ...restriction, spots: spotsOf(restriction) })).filter(({ spots }) => spots.length);
     fill(this.siteLegend, siteLegend(run.map.legend, this.restrictions, workKeys(run)));
+    if (run.outages.length) this.legend.append(this.silentKey);
     if (run.team.some(robot => robot.restrictions.length)) this.legend.append(this.stoppedKey);
     const times = [...run.map.things.flatMap(thing => thing.history.map(([time]) => time)), ...run.goals.flatMap(goal => goal.open.flat()),
       ...run.map.things.flatMap(thing => thing.delivered.flat()), ...this.restrictions.flatMap(({ span }) => span), ...beliefChanges(run), ...goalChanges(run),
@@ -125,18 +127,17 @@ class MapView {
     const { loads } = this;
     for (const dot of dots) {
       dot.activity = activityAt(run, dot.robot, time);
-      const position = dot.activity.state === 'removed' ? null : positionAt(dot.robot.track, time);
+      const position = dot.activity.state === 'removed' ? null : positionAt(dot.robot, time);
       dot.charge = dot.robot.battery && valueAt(dot.robot.battery, time);
       dot.point = position && along(this.way(position.from, position.to), position.part);
       dot.position = position;
-      // Another robot's step may move it too.
-      if (position?.part < 1 && ['idle', 'waiting'].includes(dot.activity.state)) dot.activity = { state: 'driving' };
     }
     // A lost robot may have been taken away. It makes room for the others only where places have some to spare.
     const { radius, unit } = this.camera;
     separate(dots.filter(dot => dot.point && (dot.activity.state !== 'lost' || unit > 4 * radius)).map(dot => dot.point),
-      Math.min(2 * radius + 2, 0.9 * unit));
-    change(this.links, 'd', joinCrews(dots, this.dotsByName).map(polyline).join(''));
+      Math.min(2 * radius + 2, 0.9 * unit), point => this.zoom === 1 && keepInFrame(point, this.camera));
+    dots.filter(dot => dot.point && dot.chipSize).forEach(dot => keepChipsInFrame(dot, this.camera));
+    change(this.links, 'd', crewLinks(dots, this.dotsByName).map(polyline).join(''));
     const withPast = this.flyers.reduce((sum, dot) => sum + dot.flights.length, 0) <= MOST_TRAILS;
     this.flyers.forEach(dot => change(dot.trail, 'd', trail(dot, this.stands, time, withPast)));
     dots.forEach(dot => {
@@ -182,6 +183,7 @@ class MapView {
       const tool = unit >= CHIPS_FROM_PX && this.dots.length <= MOST_LISTED && toolAt(dot.robot, time);
       const names = (loads.get(dot.robot.index) ?? []).filter(name => this.named.has(name));
       const held = [...tool ? [[tool, 'tool']] : [], ...names.map(name => [shortName(name, map.household), 'lying'])];
+      dot.chipSize = [Math.max(0, ...held.map(([text]) => chipWidth(text))), held.length * CHIP_PX];
       dot.chips.replaceChildren(...held.map(([text, kind], i) => chip(text, kind, radius * 0.5, -radius * 0.5 - (i + 1) * CHIP_PX)));
     }
     const delivered = ([, things]) => things.every(thing => during(thing.delivered, time));
@@ -200,12 +202,12 @@ class MapView {
   /** A line for each robot of a small team; in a large one, for the chosen robot and those in trouble. */
   list(loads, time) {
     const { run, dots, place } = this;
-    const notable = dot => dots.length <= MOST_LISTED || ['lost', 'failed', 'restricted'].includes(dot.activity.state);
+    const notable = dot => dots.length <= MOST_LISTED || ['lost', 'silent', 'failed', 'restricted'].includes(dot.activity.state);
     const chosen = dots.filter(dot => dot.robot.name === this.chosen && !notable(dot));
     const items = [...chosen, ...dots.filter(notable)].slice(0, MOST_LISTED).map(dot => {
       const load = loads.get(dot.robot.index);
-      const [tool, { lead }] = [toolAt(dot.robot, time), dot.activity];
-      const parts = [lead ? `working with ${lead}` : activityText(run, dot.activity), tool && `tool: ${tool}`, load && `carrying ${few(load)}`, dot.robot.battery && `${dot.robot.batteryName} ${number(dot.charge)}`];
+      const tool = toolAt(dot.robot, time);
+      const parts = [activityText(run, dot.activity), tool && `tool: ${tool}`, load && `carrying ${few(load)}`, dot.robot.battery && `${dot.robot.batteryName} ${number(dot.charge)}`];
       return h('li', { style: `--c:${dot.robot.colour}` }, h('strong', {}, dot.robot.name), ' ', parts.filter(Boolean).join(' · '));
     });
     if (place !== undefined) {
@@ -308,14 +310,26 @@ function robotDot({ robot, tag, type }, r) {
   return { element, gauge, chips };
 }
 
-/** Pushes points apart that are nearer than `distance`, so that robots at one place are all seen. */
-function separate(points, distance) {
+function keepInFrame(point, { width, height, radius }) {
+  const reach = 1.3 * radius + 2;
+  [point[0], point[1]] = [clamp(point[0], reach, width - reach), clamp(point[1], reach, height - reach)];
+}
+
+/** The names of a robot's tool and load move aside at the edge of the map. */
+function keepChipsInFrame({ point: [x, y], chips, chipSize }, { width, radius }) {
+  const [across, up] = chipSize.map(size => size + radius / 2 + 1);
+  change(chips, 'transform', `translate(${pixel(clamp(width - x - across, -across, 0))} ${y < up ? pixel(up + radius / 2) : 0})`);
+}
+
+/** Pushes points apart that are nearer than `distance`, so that robots at one place are all seen. `confine` may move each back. */
+function separate(points, distance, confine) {
   const GOLDEN_ANGLE = 2.39996;
   const MOST_NEIGHBOURS = 40;
   // A few stand in a row, which leaves the name below their place free.
   const direction = index => points.length <= MOST_LISTED ? 0 : index * GOLDEN_ANGLE;
-  for (let round = 0, moved = true; moved && round < 10; round++) {
+  for (let round = 0, moved = true; moved && round < (points.length <= MOST_LISTED ? 40 : 10); round++) {
     moved = false;
+    points.forEach(confine);
     const order = [...points.keys()].sort((a, b) => points[a][0] - points[b][0]);
     order.forEach((index, rank) => {
       const a = points[index];
@@ -331,4 +345,5 @@ function separate(points, distance) {
       }
     });
   }
+  points.forEach(confine);
 }

@@ -7,10 +7,12 @@ function missions(run) {
   if (!total) return null;
   const tone = { done: 'good', failed: 'bad', blocked: 'ask', needs_clarification: 'ask' };
   const after = ms => Number.isFinite(ms) ? time(ms * 1e3) : '';
+  const objective = ({ instruction, goal, answers = [], read_back: readBack }) => [own(instruction ?? goal),
+    answers.length > 0 && h('span', { class: 'goal' }, 'Answered: ', own(answers.join('; ')), readBack && ['. Understood: ', own(readBack)])];
   const some = (caption, part) => table(caption, ['Id', 'Objective', 'Priority', 'State', 'Robots', 'First step', 'Finished'], part.map(mission => [
-    own(mission.id), own(mission.instruction ?? mission.goal), mission.priority,
+    own(mission.id), objective(mission), mission.priority,
     [h('span', { class: `state ${tone[mission.state] || ''}` }, mission.state.replace('_', ' ')), mission.reason && [': ', own(mission.reason)]],
-    few(mission.robots), after(mission.first_step_ms), after(mission.total_ms)]));
+    few(mission.robots), after(mission.first_step_ms), ['done', 'failed', 'cancelled'].includes(mission.state) ? after(mission.total_ms) : '']));
   const rest = rows.slice(MISSIONS_IN_VIEW);
   return section('missions', 'Missions', 'Open and unsuccessful missions are listed first, then the most recent. Times are measured from submission.',
     some('Missions', rows.slice(0, MISSIONS_IN_VIEW)),

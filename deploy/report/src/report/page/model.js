@@ -4,24 +4,24 @@ const COLOURS = 8;
 /** Steps of a temporal plan that follow each other at once are still this far apart, at most. */
 const SIMULTANEOUS = 0.01;
 const STEP_KINDS = ['working', 'driving', 'aborted', 'open'];
+const ACTIVITIES = ['working', 'driving', 'waiting', 'idle', 'silent', 'lost'];
 
 function understand(data) {
   const byKind = new Map();
   const equipmentName = equipmentNamer(data);
-  const lines = namingEquipment(data.lines, equipmentName);
+  const lines = data.lines.map(line => namingEquipment(line, equipmentName));
   lines.forEach(line => append(byKind, line.kind, line));
   const of = kind => byKind.get(kind) || [];
   const last = kind => of(kind).at(-1);
   const task = of('task')[0] || { team: [], command: [] };
   const run = {
     ...data, lines, of, last, task, live: Boolean(data.version),
-    begin: of('begin')[0] || {}, changed: last('world_end'), refused: of('refused'), plans: of('plan'),
+    begin: of('begin')[0] || {}, changed: last('world_end'),
     understood: last('understood') || { subtasks: [] }, outcome: last('outcome'), end: last('end'),
     household: Boolean(task.scene), literals: (last('timed_literals') || {}).literals || [],
     count: kind => data.counts[kind] || 0,
-    kept: kind => data.lines.filter(line => line.kind === kind).length,
   };
-  const newMember = (name, colour) => ({ name, colour, steps: [], planned: [], faults: [], absences: [], outages: [], restrictions: [] });
+  const newMember = (name, colour) => ({ name, colour, steps: [], planned: [], faults: [], intervals: [], absences: [], outages: [], restrictions: [] });
   run.team = data.team.map((robot, index) => ({ ...newMember(robot.name, `var(--r${index % COLOURS})`), ...robot, index,
     battery: robot.battery && data.numbers[robot.battery], batteryName: robot.battery && atom(robot.battery)[0] }))
     .filter(({ name }) => !isChannel(name));
@@ -37,14 +37,19 @@ function understand(data) {
     return byName.get(name);
   };
   const acts = data.acts.map(([action, ...args]) => ({ action, args }));
-  run.steps = data.steps.map(([robot, start, end, act, ms, kind, waited, back], index) => {
-    const member = actor(robot, acts[act]);
+  run.steps = data.steps.map(([robot, start, end, act, ms, kind, waited, back, partners = []], index) => {
+    const crew = [actor(robot, acts[act]), ...partners.map(partner => actor(partner, acts[act]))];
     // The pause since its channel's last step is no wait of a door.
-    const step = { index, robot: member.name, start, end, ...acts[act], t: ms * 1e3, kind: STEP_KINDS[kind],
-      waited: member.isEquipment ? 0 : waited, cause: back ? index - back : null, ...data.details[index] };
-    member.steps.push(step);
+    const step = { index, robot: crew[0].name, crew: crew.map(member => member.name), start, end, ...acts[act], t: ms * 1e3, kind: STEP_KINDS[kind],
+      waited: crew[0].isEquipment ? 0 : waited, cause: back ? index - back : null, ...data.details[index] };
+    crew.forEach(member => member.steps.push(step));
     return step;
   });
+  run.jobs = data.account.jobs.map(([name, state, robots, start, end, arrived, deadline, reward, reason]) =>
+    ({ name, state, robots, start, end, arrived, deadline, reward, reason }));
+  run.deadlines = run.jobs.filter(job => job.deadline !== null);
+  run.account = { ...data.account, faults: data.account.faults.map(fault => ({ ...fault, events: [] })) };
+  lines.forEach(line => run.account.faults[line.card]?.events.push(line));
   run.planned = data.planned.map(([robot, start, end, executed, [action, ...args] = []]) => {
     const step = { start, end, executed };
     actor(robot, { action, args }).planned.push(step);
@@ -57,7 +62,7 @@ function understand(data) {
   run.outages = of('outage');
   run.coordinator = newMember('coordinator', 'var(--soft)');
   run.outages.forEach(line => (line.member === 'coordinator' ? run.coordinator : byName.get(line.member))?.outages.push(line));
-  [...run.refused, ...of('aborted'), ...of('in_doubt')].forEach(line => byName.get(line.robot)?.faults.push(line));
+  [...of('refused'), ...of('aborted')].filter(line => line.at !== null).forEach(line => byName.get(line.robot)?.faults.push(line));
   run.applied = run.steps.filter(step => step.kind === 'working' || step.kind === 'driving');
   run.fullCharge = run.team.flatMap(robot => robot.battery || []).reduce((most, [, value]) => Math.max(most, value), 1e-9);
   run.timed = run.literals.length > 0 || [...run.applied, ...run.planned].some(step => step.end - step.start !== 1);
@@ -65,10 +70,6 @@ function understand(data) {
   /** A logical time or a span of it: in seconds and minutes, if the world has a `time_unit`. */
   run.duration = units => run.unitSeconds ? wallTime(units * run.unitSeconds) : number(units);
   run.when = step => run.timed ? `${run.duration(step.start)} to ${run.duration(step.end)}` : number(step.start + 1);
-  let reached = run.from;
-  const progress = [...run.applied].sort((a, b) => a.t - b.t).map(step => [step.t, reached = Math.max(reached, step.end)]);
-  /** The logical time of a line of the event log: its own, or else the latest end of a step until then. */
-  run.planTime = line => line.at ?? progress[lastUntil(progress, line.t)]?.[1] ?? run.from;
   run.subtask = id => run.understood.subtasks.find(subtask => subtask.id === id);
   run.colour = robot => (byName.get(robot) || { colour: 'var(--r0)' }).colour;
   return run;

@@ -17,13 +17,14 @@ function lastUntil(items, time, key = item => item[0]) {
 
 const within = (time, [from, to]) => from <= time && (to === null || time < to);
 
-/** Between which places a robot is, and how far along. */
-function positionAt(track, time) {
+/** Between which places a robot is, and how far along. It gets no further while an outage makes it stand still. */
+function positionAt({ track, standstills }, time) {
   if (!track.length) return null;
   const index = Math.max(0, lastUntil(track, time));
   const [start, end, to] = track[index];
   if (!index || time >= end) return { from: to, to, part: 1 };
-  return { from: track[index - 1][2], to, part: (time - start) / (end - start) };
+  const moving = until => standstills.reduce((sum, [from, to]) => sum - Math.max(0, Math.min(to ?? until, until) - Math.max(from, start)), until - start);
+  return { from: track[index - 1][2], to, part: moving(time) / (moving(end) || 1) };
 }
 
 const holderAt = (thing, time) => (thing.history[lastUntil(thing.history, time)] || [0, NOWHERE])[1];
@@ -34,30 +35,33 @@ function valueAt(samples, time) {
   return t1 > t0 && time > t0 ? v0 + (v1 - v0) * (time - t0) / (t1 - t0) : v0;
 }
 
-/** `removed`, `lost`, `restricted`, `failed`, `working`, `driving`, `waiting` or `idle`, with the step that it does or waits to do. */
+/** What the account says of a robot, with the step that it takes or waits to take. It may also be `removed`, `restricted` or have just `failed`. */
 function activityAt(run, robot, time) {
   if (time >= (robot.removed ?? Infinity)) return { state: 'removed' };
-  if (robot.absences.some(span => within(time, span))) return { state: 'lost' };
+  const isPresent = time >= run.length;
+  const state = isPresent ? robot.present : ACTIVITIES[robot.intervals[Math.max(0, lastUntil(robot.intervals, time))]?.[1]] ?? 'idle';
+  if (state === 'lost' || state === 'silent') return { state };
   const restrictions = robot.restrictions.filter(({ span }) => within(time, span));
   if (restrictions.length) return { state: 'restricted', restrictions };
-  const index = lastUntil(robot.steps, time, step => step.start);
-  const [step, next] = [robot.steps[index], robot.steps[index + 1]];
+  const index = lastUntil(robot.steps, time + SIMULTANEOUS, step => step.start);
+  if (state === 'working' || state === 'driving') {
+    const step = isPresent ? robot.steps.findLast(step => step.kind === 'open') : robot.steps[index];
+    return { state, step: step && (step.kind === 'open' || time <= step.end + SIMULTANEOUS) ? step : undefined };
+  }
   const shown = Math.max(1, (run.length - run.from) / 60);
   const fault = robot.faults.find(line => within(time, [line.at, line.at + shown]));
   if (fault) return { state: 'failed', fault };
-  if (step && (time < step.end || step.kind === 'open')) return { state: step.kind === 'driving' ? 'driving' : 'working', step };
-  if (next && next.start - time < SIMULTANEOUS) return { state: next.kind === 'driving' ? 'driving' : 'working', step: next };
-  if (!next && robot.has_steps_left) return { state: 'waiting' };
-  return next && time >= next.start - next.waited ? { state: 'waiting', step: next } : { state: 'idle' };
+  const isHeldUp = robot.steps[index]?.end > time + SIMULTANEOUS;
+  return { state, step: state === 'waiting' && !isHeldUp ? robot.steps[index + 1] : undefined };
 }
 
 function activityText(run, { state, step, fault, restrictions }) {
   // The robot's name stands before this text.
   if (restrictions) return restrictions.map(({ robot, text }) => text.startsWith(`${robot} `) ? text.slice(robot.length + 1) : text).join('; ');
-  if (fault) return fault.action ? `could not ${told(fault)}` : 'the outcome of its step is unknown';
-  if (state !== 'waiting' || !step) return step ? told(step) : state;
+  if (fault) return `could not ${told(fault)}`;
+  if (state !== 'waiting' || !step) return step ? `${told(step)}${step.crew.length > 1 ? ` (crew: ${list(step.crew.map(asWritten))})` : ''}` : state;
   const cause = run.steps[step.cause];
-  return `waiting${cause && cause.robot !== step.robot ? ` for ${cause.robot}` : ''}; next: ${told(step)}`;
+  return `waiting${cause && !step.crew.includes(cause.robot) ? ` for ${cause.robot}` : ''}; next: ${told(step)}`;
 }
 
 const isOpen = (goal, time) => goal.open.some(span => within(time, span));
@@ -65,7 +69,7 @@ const isOpen = (goal, time) => goal.open.some(span => within(time, span));
 function summaryAt(run, states, time) {
   const words = states.map(({ state, restrictions }) => restrictions ? spaced(restrictions[0].cause) : state).filter(word => word !== 'removed');
   const count = state => words.filter(word => word === state).length;
-  const robots = unique(['working', 'driving', 'waiting', 'idle', 'failed', 'lost', ...words]).filter(count).map(state => `${count(state)} ${state}`);
+  const robots = unique(['working', 'driving', 'waiting', 'idle', 'failed', 'silent', 'lost', ...words]).filter(count).map(state => `${count(state)} ${state}`);
   const open = run.goals.filter(goal => isOpen(goal, time)).length;
   return `Robots: ${robots.join(', ')}.${run.goals.length ? ` Open goals: ${open} of ${run.goals.length}.` : ''}`;
 }

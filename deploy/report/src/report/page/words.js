@@ -40,17 +40,11 @@ function meaning(run) {
     bans.length > 0 && [h('h3', {}, 'Prohibitions'), h('ul', {}, bans.map(text => h('li', {}, own(text))))]);
 }
 
-/** Who it went to in the plan, if that is no longer the one it was awarded to. */
-function does(run, award) {
-  const plan = run.plans.find(plan => plan.t >= award.t);
-  return plan?.robots[award.subtask] || [];
-}
-
 /** The stages that made or improved a plan, and which processes worked in them. */
 function planners(run) {
   const stages = run.of('stage').filter(stage => stage.who);
-  const row = stage => [stage.stage, time(stage.t), stage.who, number(stage.makespan), time(stage.us)];
-  const made = stages.length > 0 && table('Planning stages', ['Stage', 'Ended after', 'Planned by', 'Makespan', 'Duration'], stages.map(row));
+  const row = stage => [stage.stage, time(stage.t), stage.who, stage.end === null ? '–' : run.duration(stage.end), time(stage.us)];
+  const made = stages.length > 0 && table('Planning stages', ['Stage', 'Ended after', 'Planned by', 'Plan ends at', 'Duration'], stages.map(row));
   return stages.length > 12 ? h('details', {}, h('summary', {}, 'Planning stages'), made) : made;
 }
 
@@ -64,11 +58,8 @@ function awards(run) {
     const text = subtask ? subtask.text : award.goal;
     const others = award.bids.filter(bid => bid.robot !== award.winner).sort((a, b) => a.cost - b.cost)
       .map(bid => `${bid.robot} in ${run.unitSeconds ? run.duration(bid.cost) : plural(bid.cost, run.timed ? 'time unit' : 'step')}`);
-    const unable = (award.unable || []).map(one => h('li', {}, `${one.robot}: ${one.lacks ? `no ${list(one.lacks, 'or')}` : one.why}`));
-    const doing = does(run, award);
-    const changed = doing.length && !doing.includes(award.winner)
-      ? ` The final plan assigns it to ${list(doing)}, because the team finishes sooner that way.` : '';
-    return [[own(text), text !== award.goal && h('code', { class: 'goal' }, award.goal)], h('strong', {}, award.winner), sentence(award) + changed,
+    const unable = (award.unable || []).map(one => h('li', {}, `${one.robot}: ${one.lacks ? `lacks the ${one.lacks.length > 1 ? 'skills' : 'skill'} ${list(one.lacks)}` : one.why}`));
+    return [[own(text), text !== award.goal && h('code', { class: 'goal' }, award.goal)], h('strong', {}, award.winner), sentence(award),
       (others.join(', ') || 'none') + (award.bids_left_out ? `, and ${award.bids_left_out} more` : ''),
       unable.length ? h('ul', { class: 'plain' }, unable, award.unable_left_out && h('li', {}, `and ${award.unable_left_out} more`)) : 'none'];
   };

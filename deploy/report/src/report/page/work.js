@@ -59,17 +59,11 @@ function addTargets(stacks, run, camera, time) {
 
 const toolAt = (robot, time) => robot.tools.find(([, spans]) => during(spans, time))?.[0];
 
-/** Shows a step that names other robots as their work too, and gives a line from its robot to each of them. */
-function joinCrews(dots, dotsByName) {
-  const links = [];
-  for (const dot of dots.filter(({ activity }) => activity.state === 'working' && activity.step)) {
-    const { step } = dot.activity;
-    for (const partner of step.args.map(name => dotsByName.get(name)).filter(other => other && other !== dot)) {
-      if (['idle', 'waiting'].includes(partner.activity.state)) partner.activity = { state: 'working', step, lead: dot.robot.name };
-      if (dot.point && partner.point) links.push([dot.point, partner.point]);
-    }
-  }
-  return links;
+/** A line from the robot that leads a step to each of its partners. */
+function crewLinks(dots, dotsByName) {
+  const leaders = dots.filter(({ robot, point, activity }) => point && activity.state === 'working' && activity.step?.robot === robot.name);
+  return leaders.flatMap(({ point, activity }) =>
+    activity.step.crew.slice(1).map(name => [point, dotsByName.get(name)?.point]).filter(([, other]) => other));
 }
 
 /** The steps of a robot that follow no lane. */
@@ -80,8 +74,8 @@ function trail(dot, stands, time, withPast) {
   const begun = lastUntil(dot.flights, time, step => step.start);
   const shown = dot.flights.slice(withPast ? 0 : Math.max(begun, 0), begun + 1).filter(step => withPast || time < step.end);
   return shown.map(step => {
-    const { from, to } = positionAt(dot.robot.track, (step.start + step.end) / 2);
-    return polyline([stands[from], between(stands[from], stands[to], Math.min(1, (time - step.start) / (step.end - step.start)))]);
+    const { from, to } = positionAt(dot.robot, (step.start + step.end) / 2);
+    return polyline([stands[from], between(stands[from], stands[to], time < step.end ? positionAt(dot.robot, time).part : 1)]);
   }).join('');
 }
 
@@ -89,8 +83,7 @@ function trail(dot, stands, time, withPast) {
 function workKeys(run) {
   const { targets, legend } = run.map;
   const line = name => s('path', { class: name, d: 'M-8 0H8' });
-  const robots = new Set(run.robots);
-  const hasCrews = run.steps.some(step => step.kind === 'working' && step.args.some(name => robots.has(name)));
+  const hasCrews = run.steps.some(step => step.kind === 'working' && step.crew.length > 1);
   return [
     ...targets.some(target => target.goals.length > 0) ? GOAL_STATES.map(state => [goalMark(state, 0, 0), `goal ${state}`]) : [],
     ...Object.keys(legend.move_lanes).map((name, index) => [line(laneStyle(index)), name]),

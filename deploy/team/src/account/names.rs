@@ -3,18 +3,20 @@
 use std::collections::HashMap;
 
 #[derive(Default)]
-pub(crate) struct Names {
+pub struct Names {
     names: Vec<String>,
     index: HashMap<String, usize>,
 }
 
 impl Names {
     pub fn find(&self, name: &str) -> Option<usize> {
-        self.index.get(name).or_else(|| self.index.get(&name.to_lowercase())).copied()
+        let in_lower_case =
+            || name.contains(char::is_uppercase).then(|| self.index.get(&name.to_lowercase()))?;
+        self.index.get(name).or_else(in_lower_case).copied()
     }
 
     /// The name's index; a new name is added.
-    pub(crate) fn insert(&mut self, name: &str) -> usize {
+    pub fn insert(&mut self, name: &str) -> usize {
         self.find(name).unwrap_or_else(|| {
             self.index.insert(name.to_lowercase(), self.names.len());
             self.names.push(name.to_owned());
@@ -28,7 +30,7 @@ impl Names {
 }
 
 /// The predicate and the arguments of `(in apple fridge)`.
-pub(crate) fn words(fact: &str) -> (&str, Vec<&str>) {
+pub fn words(fact: &str) -> (&str, Vec<&str>) {
     let mut words = fact.trim_matches(['(', ')']).split_whitespace();
     (words.next().unwrap_or_default(), words.collect())
 }

@@ -18,7 +18,7 @@ const FILE: &str = "model.json";
 
 /// A chat model's part in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Account {
+pub struct ModelUsage {
     /// Its name.
     pub name: String,
     /// Answers and tokens.
@@ -38,7 +38,7 @@ pub struct Account {
 #[derive(Serialize, Deserialize)]
 struct Stored {
     #[serde(flatten)]
-    account: Account,
+    account: ModelUsage,
     #[serde(flatten)]
     departures: Departures,
 }
@@ -96,7 +96,7 @@ impl FromStr for Price {
     }
 }
 
-impl Account {
+impl ModelUsage {
     /// The path of a run's account. The account of an earlier run in this folder is removed.
     pub(crate) fn begin(folder: &Path) -> PathBuf {
         let path = folder.join(FILE);
@@ -106,11 +106,11 @@ impl Account {
     }
 
     /// The account of a run, if a chat model was asked.
-    pub fn read(folder: &Path) -> Option<Account> {
+    pub fn read(folder: &Path) -> Option<ModelUsage> {
         serde_json::from_slice(&std::fs::read(folder.join(FILE)).ok()?).ok()
     }
 
-    fn add(&mut self, other: &Account) {
+    fn add(&mut self, other: &ModelUsage) {
         self.usage += other.usage;
         self.ms += other.ms;
         for (question, spent) in &other.ledger.questions {
@@ -160,9 +160,9 @@ impl Account {
     }
 }
 
-impl fmt::Display for Account {
+impl fmt::Display for ModelUsage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Account { name, usage, ms, .. } = self;
+        let ModelUsage { name, usage, ms, .. } = self;
         let answered = if self.answered() { "answered" } else { "returned no usable answer" };
         let about = if usage.estimated { "about " } else { "" };
         write!(
@@ -190,7 +190,7 @@ pub(crate) struct JointAccount {
     file: PathBuf,
     price: Option<Price>,
     /// One for each model.
-    parts: Arc<Mutex<Vec<Account>>>,
+    parts: Arc<Mutex<Vec<ModelUsage>>>,
     departures: Arc<Mutex<Departures>>,
 }
 
@@ -218,7 +218,7 @@ impl JointAccount {
         Box::new(Overheard::new(model, move |model, call| {
             let mut parts = parts.lock().unwrap_or_else(PoisonError::into_inner);
             let own = *own.get_or_insert_with(|| {
-                parts.push(Account::default());
+                parts.push(ModelUsage::default());
                 parts.len() - 1
             });
             parts[own].ms += call.took.as_secs_f64() * 1e3;
@@ -226,7 +226,7 @@ impl JointAccount {
             parts[own].ledger = model.ledger();
             // `openai` is the interface, whoever serves it.
             let name = model.name().trim_start_matches("openai ").to_string();
-            let mut sum = Account { name, price, ..Account::default() };
+            let mut sum = ModelUsage { name, price, ..ModelUsage::default() };
             parts.iter().for_each(|part| sum.add(part));
             let departures = departures.lock().unwrap_or_else(PoisonError::into_inner).clone();
             let stored = Stored { account: sum, departures };

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A row of [`RunResult::jobs`](super::RunResult::jobs). Times are logical.
+/// A row of a result's `jobs`. Times are logical.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct JobResult {
     /// Such as `treat victim3`.

@@ -1,0 +1,133 @@
+//! The account of a run as the page's data has it. Long lists are cut short, and counted.
+
+use lamma_protocol::record::{JobResult, JobState};
+use lamma_team::account::{
+    Activity, FaultAccount, FaultEvent, Member, Replan, RobotAccount, RunAccount, SIMULTANEOUS,
+};
+use lamma_team::job_totals::JobTotals;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::short::{Short, spans};
+
+const MOST_FAULTS: usize = 2_000;
+const MOST_EVENTS: usize = 10_000;
+/// Of a fault's strikes and of its handovers.
+const MOST_PARTS: usize = 200;
+const MOST_REPLANS: usize = 50;
+
+/// In the order of `ACTIVITIES` in `page/model.js`.
+const ACTIVITIES: [Activity; 6] = [
+    Activity::Working,
+    Activity::Driving,
+    Activity::Waiting,
+    Activity::Idle,
+    Activity::Silent,
+    Activity::Lost,
+];
+
+/// Name, state, robots, start, end, arrival, deadline, reward and reason.
+#[derive(Serialize)]
+struct JobRow(
+    String,
+    JobState,
+    Vec<String>,
+    Option<Short>,
+    Option<Short>,
+    Short,
+    Option<Short>,
+    Option<f64>,
+    Option<String>,
+);
+
+#[derive(Serialize)]
+pub(super) struct ShownAccount {
+    makespan: Option<Short>,
+    planned_end: Option<Short>,
+    /// Such as `10 of 12 jobs`, and `reward 68 of 88`.
+    totals: String,
+    jobs: Vec<JobRow>,
+    faults: Vec<Value>,
+    faults_left_out: usize,
+    replans: Vec<Replan>,
+}
+
+#[derive(Serialize)]
+pub(super) struct ShownRobot {
+    /// The start of each interval, and the index of its activity.
+    intervals: Vec<(Short, usize)>,
+    present: Activity,
+    /// The time in each activity.
+    times: [Short; ACTIVITIES.len()],
+    standstills: Vec<(Short, Option<Short>)>,
+    absences: Vec<(Short, Option<Short>)>,
+    has_untimed_loss: bool,
+}
+
+impl ShownAccount {
+    /// With the faults' events, as lines that have their logical time as `at` and their fault's index as `card`.
+    pub fn of(mut account: RunAccount) -> (ShownAccount, Vec<Value>) {
+        let faults_left_out =
+            account.faults.drain(..account.faults.len().saturating_sub(MOST_FAULTS)).count();
+        account.replans.drain(..account.replans.len().saturating_sub(MOST_REPLANS));
+        let events = account
+            .faults
+            .iter()
+            .enumerate()
+            .flat_map(|(card, it)| it.events.iter().map(move |it| line(it, card)));
+        let events = events.take(MOST_EVENTS).collect();
+        let shown = ShownAccount {
+            makespan: account.makespan.map(Short),
+            planned_end: account.planned_end.map(Short),
+            totals: JobTotals::of(&account.jobs).to_string(),
+            jobs: account.jobs.into_iter().map(job_row).collect(),
+            faults: account.faults.into_iter().map(card).collect(),
+            faults_left_out,
+            replans: account.replans,
+        };
+        (shown, events)
+    }
+}
+
+fn job_row(job: JobResult) -> JobRow {
+    let [start, end, deadline] = [job.start, job.end, job.deadline].map(|time| time.map(Short));
+    JobRow(job.name, job.state, job.robots, start, end, Short(job.arrived), deadline, job.reward, job.reason)
+}
+
+fn line(event: &FaultEvent, card: usize) -> Value {
+    let mut line = json!(event.entry);
+    (line["t"], line["at"], line["card"]) = (event.t.into(), event.time.into(), card.into());
+    line
+}
+
+fn card(mut fault: FaultAccount) -> Value {
+    let counts = (fault.strikes.len(), fault.handovers.len());
+    fault.strikes.truncate(MOST_PARTS);
+    fault.handovers.truncate(MOST_PARTS);
+    let mut card = json!(fault);
+    (card["strike_count"], card["handover_count"]) = (counts.0.into(), counts.1.into());
+    card["replanned"] = fault.replanned.into();
+    card
+}
+
+impl ShownRobot {
+    pub fn of(robot: &RobotAccount, member: &Member) -> ShownRobot {
+        let mut intervals: Vec<(Short, usize)> = Vec::new();
+        for interval in &robot.intervals {
+            // The thousandths between two steps cannot be seen.
+            let is_gap = interval.state == Activity::Waiting && interval.end - interval.start <= SIMULTANEOUS;
+            let state = ACTIVITIES.iter().position(|it| *it == interval.state).unwrap_or_default();
+            if !is_gap && intervals.last().is_none_or(|(_, last)| *last != state) {
+                intervals.push((Short(interval.start), state));
+            }
+        }
+        ShownRobot {
+            intervals,
+            present: robot.present,
+            times: ACTIVITIES.map(|activity| Short(robot.time(activity))),
+            standstills: spans(&member.standstills),
+            absences: spans(&member.absent),
+            has_untimed_loss: member.has_untimed_loss,
+        }
+    }
+}
