@@ -11,7 +11,7 @@ work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
 
-PYTHONPATH=$teams python3 -B -c 'import depot, pathlib; depot.write(pathlib.Path("world"), 20, 600, 24, False)'
+PYTHONPATH=$teams python3 -B -c 'import depot, pathlib; depot.write(pathlib.Path("world"), 20, 600, 24)'
 "$lamma" new --secure identity --agents 20 >/dev/null
 endpoint() { python3 -c 'import socket; s = socket.create_server(("127.0.0.1", 0)); print("tls/%s:%d" % s.getsockname())'; }
 report() {

@@ -54,13 +54,6 @@ mixed_teams = Benchmark(
     f"{CHANGING}/mixed_teams.py",
     lower=("known", "arrivals", "kill"),
 )
-depot = Benchmark(
-    "deliveries by 16 and 100 robot processes",
-    f"{TEAMS}/measure.py depot",
-    keys=2,
-    lower=("makespan",),
-    times=("first step, s",),
-)
 
 
 def variant(benchmark: Benchmark, about: str, arguments: str) -> Benchmark:
@@ -93,13 +86,6 @@ BENCHMARKS = {
         higher=("goal reached", "within 25 %"),
         tolerance=VARYING,
     ),
-    "scaling": Benchmark(
-        "growing teams on the same goals",
-        f"{FLEETS}/scaling.py",
-        keys=2,
-        lower=("4 robots", "8 robots", "16 robots", "32 robots"),
-        times=("CPU, s",),
-    ),
     "turning": Benchmark(
         "100 robots with a heading or another state of their own, in many encodings",
         f"{FLEETS}/turning.py",
@@ -120,16 +106,11 @@ BENCHMARKS = {
         higher=("Reached",),
         times=("CPU s a plan",),
     ),
-    "depot": depot,
-    "depot-1000": replace(depot, about="the same with 1,000", command=f"{TEAMS}/measure.py depot-1000"),
     "worlds": Benchmark(
-        "shipped worlds with 50 robots", f"{TEAMS}/measure.py worlds", lower=("makespan",), times=("first step, s",)
-    ),
-    "kill": Benchmark(
-        "the repair after one of 100 robots is killed",
-        f"{TEAMS}/measure.py kill",
-        higher=("survivors that keep their plans",),
-        times=("death to new plan, s",),
+        "shipped worlds with 50 robots, beside Fast Downward and Kairos",
+        f"{TEAMS}/worlds.py",
+        lower=("makespan",),
+        times=("first step, s",),
     ),
     "couriers": Benchmark(
         "service time under arrivals, beside three simple rules", f"{TEAMS}/couriers.py", lower=("all",)
@@ -219,13 +200,7 @@ BENCHMARKS = {
     ),
     "processes": Benchmark(
         "1,000 and 3,000 robot processes, beside as many starts of the program",
-        f"{TEAMS}/large.py processes",
-        times=("CPU, s",),
-    ),
-    "workers": Benchmark(
-        "1,000 to 10,000 robots in four processes, beside a greedy dispatcher",
-        f"{TEAMS}/large.py workers",
-        lower=("makespan",),
+        f"{TEAMS}/processes.py",
         times=("CPU, s",),
     ),
     "large": Benchmark(
@@ -236,35 +211,11 @@ BENCHMARKS = {
         times=("step, µs", "first step, CPU s", "CPU, s"),
         tolerance=VARYING,
     ),
-    "takeover": Benchmark(
-        "10,000 robots of which a quarter is killed, and the report",
-        f"{TEAMS}/large.py takeover",
-        higher=("jobs done",),
-        times=("run, s",),
-    ),
     "floor": Benchmark(
         "a barrier's CPU time on both transports, beside that of bare processes",
-        f"{TEAMS}/transports.py floor",
+        f"{TEAMS}/barrier_floor.py",
         keys=2,
         times=("CPU, µs", "ratio"),
-    ),
-    "transports": Benchmark(
-        "deliveries by 256 and 1,000 robot processes on both transports; `-- 256 --busy 40` adds busy processes",
-        f"{TEAMS}/transports.py deliveries",
-        keys=2,
-        times=("CPU, s", "execution, s"),
-    ),
-    "restarts": Benchmark(
-        "how soon a killed coordinator or simulator of 256 and 1,000 robots is back",
-        f"{TEAMS}/transports.py restarts",
-        keys=3,
-        times=("back after, s", "launcher's CPU, s"),
-    ),
-    "study-size": Benchmark(
-        "summarising a study of 100,000 runs", f"{TEAMS}/study_size.py", keys=2, times=("wall, s", "CPU, s")
-    ),
-    "household": Benchmark(
-        "one instruction for 3 to 100 robots", f"{TEAMS}/measure.py household", lower=("makespan",), times=("CPU, s",)
     ),
     "service": Benchmark(
         "a standing team on a site with two floors, beside nearest-order dispatching",
@@ -282,12 +233,6 @@ BENCHMARKS = {
         times=("CPU s an order",),
         tolerance=VARYING,
     ),
-    "batch": Benchmark(
-        "twenty orders at once on imported layouts: a standing team beside `lamma run`",
-        f"{TEAMS}/batch.py --lamma={{lamma}} {{data}}/layouts",
-        lower=("Standing team",),
-        tolerance=VARYING,
-    ),
     "service-world": Benchmark("writes one of its worlds", f"{TEAMS}/service.py write", needs="DIR ROW"),
     "lifelong": Benchmark(
         "a standing team's deliveries on public maps, beside the same reference",
@@ -298,25 +243,14 @@ BENCHMARKS = {
         tolerance=VARYING,
     ),
     "lifelong-run": Benchmark("one such run", f"{STANDING}/lifelong.py {{lamma}}", needs="MAP ROBOTS ORDERS"),
-    "lockstep": Benchmark(
-        "a standing team of 60 to 1,000 robots, with and without turns; `-- MAP ROBOTS ORDERS` runs one row",
-        f"{TEAMS}/lockstep.py {{data}}",
-        keys=4,
-        higher=("delivered", "rate"),
-        times=("CPU s a tick", "CPU ms a step", "slowest request, s"),
-        tolerance=VARYING,
-    ),
     "latency": Benchmark(
         "a standing team's missions a second, and the time to a mission's first step",
         f"{STANDING}/benchmark.py --missions=1000",
         keys=0,
         times=("median_ms", "p99_ms"),
     ),
-    "stream": Benchmark("the latency of missions, beside nearest-robot dispatching", f"{STANDING}/stream.py"),
     "soak": Benchmark("5,000 missions with kills", f"{STANDING}/soak.py"),
-    "step-cost": Benchmark("each process's CPU time for an executor's step", f"{STANDING}/step_cost.py"),
     "look-ahead": Benchmark("what steps ahead gain for vehicles that brake", f"{STANDING}/braking.py"),
-    "http": Benchmark("the HTTP API under load", f"{STANDING}/http_load.py"),
     "vehicles": Benchmark("missions of virtual VDA 5050 vehicles, with kills", "tests/vehicles/missions.py"),
     "vehicles-braking": Benchmark(
         "such vehicles with one and with two open steps",
@@ -345,7 +279,6 @@ BENCHMARKS = {
         higher=("sensible",),
     ),
     "tidying": Benchmark("what putting things back costs on the 70 household tasks", "tests/benchmarks/conduct/tidying.py"),
-    "record-cost": Benchmark("what the event log costs", f"{TEAMS}/record_cost.py"),
     "hosts": Benchmark("three network namespaces with a cut link", "tests/hosts.sh {lamma}"),
     "tls": Benchmark("600 deliveries over TLS", "tests/tls.sh {lamma}"),
     "impossible": Benchmark("Fast Downward on the verdicts of a campaign", f"{TEAMS}/impossible.py", needs="DIR"),
@@ -360,7 +293,6 @@ BENCHMARKS = {
         f"{PLANNER}/temporal.py --lamma={{lamma}}",
         needs="--instances COLLECTION --lpg PATH --out DIR",
     ),
-    "docks": Benchmark("one rule as a constraint and as a predicate", f"{PLANNER}/docks.py --lamma={{lamma}}"),
     "val": Benchmark("`lamma validate` beside VAL", f"{PLANNER}/val.py --lamma={{lamma}}", needs="--val PATH"),
     "val-constraints": Benchmark(
         "the same with constraints", f"{PLANNER}/val_constraints.py --lamma={{lamma}}", needs="--val PATH"

@@ -1,20 +1,20 @@
-"""A delivery task of any size on a square grid of bays, and a plain dispatcher as its baseline."""
+"""A delivery task of any size on a square grid of bays, for `tests/tls.sh`."""
 
 import random
 from pathlib import Path
 
 Cell = tuple[int, int]
 
-DOMAIN = """(define (domain depot) (:requirements :typing :disjunctive-preconditions{requirements})
+DOMAIN = """(define (domain depot) (:requirements :typing :disjunctive-preconditions)
  (:types robot tote bay)
  (:predicates (robot-at ?r - robot ?b - bay) (tote-at ?t - tote ?b - bay) (carries ?r - robot ?t - tote)
   (empty ?r - robot) (next ?a ?b - bay) (strong ?r - robot) (light ?t - tote))
- (:action drive {actor}?a ?b - bay) :precondition (and (robot-at ?r ?a) (next ?a ?b))
+ (:action drive :parameters (?r - robot ?a ?b - bay) :precondition (and (robot-at ?r ?a) (next ?a ?b))
   :effect (and (not (robot-at ?r ?a)) (robot-at ?r ?b)))
- (:action load {actor}?t - tote ?b - bay)
+ (:action load :parameters (?r - robot ?t - tote ?b - bay)
   :precondition (and (robot-at ?r ?b) (tote-at ?t ?b) (empty ?r) (or (strong ?r) (light ?t)))
   :effect (and (not (tote-at ?t ?b)) (not (empty ?r)) (carries ?r ?t)))
- (:action unload {actor}?t - tote ?b - bay) :precondition (and (robot-at ?r ?b) (carries ?r ?t))
+ (:action unload :parameters (?r - robot ?t - tote ?b - bay) :precondition (and (robot-at ?r ?b) (carries ?r ?t))
   :effect (and (tote-at ?t ?b) (empty ?r) (not (carries ?r ?t)))))
 """
 
@@ -27,9 +27,8 @@ def distance(a: Cell, b: Cell) -> int:
     return abs(a[0] - b[0]) + abs(a[1] - b[1])
 
 
-def write(folder: Path, robots: int, jobs: int, side: int, multi_agent: bool) -> int:
-    """Writes domain.pddl and problem.pddl, and returns the dispatcher's makespan. Every fourth tote is heavy, and every
-    second robot strong."""
+def write(folder: Path, robots: int, jobs: int, side: int) -> None:
+    """Writes domain.pddl and problem.pddl. Every fourth tote is heavy, and every second robot strong."""
     draw = random.Random(1)
     cells = [(x, y) for x in range(side) for y in range(side)]
     at = [draw.choice(cells) for _ in range(robots)]
@@ -40,20 +39,7 @@ def write(folder: Path, robots: int, jobs: int, side: int, multi_agent: bool) ->
     goal = [f"(tote-at t{t} {bay(way[1])})" for t, way in enumerate(ways)]
     objects = [*(f"r{r}" for r in range(robots)), "- robot", *(f"t{t}" for t in range(jobs)), "- tote", *map(bay, cells), "- bay"]
     folder.mkdir(parents=True)
-    requirements = " :multi-agent :unfactored-privacy" if multi_agent else ""
-    actor = ":agent ?r - robot :parameters (" if multi_agent else ":parameters (?r - robot "
-    (folder / "domain.pddl").write_text(DOMAIN.format(requirements=requirements, actor=actor))
+    (folder / "domain.pddl").write_text(DOMAIN)
     (folder / "problem.pddl").write_text(
         f"(define (problem day) (:domain depot)\n(:objects {' '.join(objects)})\n(:init {' '.join(init)})\n(:goal (and {' '.join(goal)})))\n"
     )
-    return dispatch(at, ways)
-
-
-def dispatch(at: list[Cell], ways: list[list[Cell]]) -> int:
-    """Longest job first, to the robot that finishes it soonest."""
-    busy = [0] * len(at)
-    for tote, (origin, target) in sorted(enumerate(ways), key=lambda job: -distance(*job[1])):
-        able = (r for r in range(len(at)) if r % 2 == 0 or tote % 4)
-        end, robot = min((busy[r] + distance(at[r], origin) + distance(origin, target) + 2, r) for r in able)
-        busy[robot], at[robot] = end, target
-    return max(busy)
