@@ -4,6 +4,10 @@
 //! [`Roles::of`] reads them from what the actions test and change, never from names. It needs no objects and no state,
 //! so all commands get the same table, also for a standing team whose first load arrives later. `robots` finds the
 //! positions and moves, and `loads` then finds what is picked up and put down. `facts` applies the table to a state.
+//!
+//! To support a new encoding, change `robots` or `loads`, and add it to `deploy/python/tests/yard_encodings.py`. The
+//! interpreter, the validator and the judges' proofs must not use the table, so that a wrong role cannot make them accept
+//! an invalid plan. The inference of agent types cannot use it, because the table needs to know the robots.
 
 mod facts;
 mod loads;

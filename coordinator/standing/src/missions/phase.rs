@@ -1,4 +1,4 @@
-//! The phase of a standing team's mission, and the one function that changes it: [`Phase::after`]. ARCHITECTURE.md has
+//! The phase of a standing team's mission, and the one function that changes it: [`Phase::after`]. The crate's README has
 //! the picture. The other parts of the team send events through `Missions::apply`, which stores the result.
 //!
 //! A mission begins as `Reading`, or after a restart in the phase that its record gives. `Missions::end` ends it from any phase.
