@@ -4,7 +4,6 @@ A robot that drives holds both cells. `depot` leads to the first cell and cannot
 """
 
 import itertools
-import random
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -20,9 +19,9 @@ DOMAIN = """(define (domain floor)
   (:functions (energy ?r - bot) (length ?a ?b - cell))
   (:durative-action drive :parameters (?r - bot ?a ?b - cell) :duration (= ?duration (length ?a ?b))
     :condition (and (at start (stands ?a ?r)) (at start (lane ?a ?b)) (at start (>= (energy ?r) (length ?a ?b)))
-                    {free})
+                    (at start (not (occupied ?b))))
     :effect (and (at start (not (stands ?a ?r))) (at end (stands ?b ?r)) (at end (decrease (energy ?r) (length ?a ?b)))
-                 {occupy}))
+                 (at start (occupied ?b)) (at end (not (occupied ?a)))))
   (:durative-action pick :parameters (?r - bot ?i - item ?c - cell) :duration (= ?duration 1)
     :condition (and (over all (stands ?c ?r)) (at start (lies ?i ?c)) (at start (not (laden ?r))))
     :effect (and (at start (not (lies ?i ?c))) (at start (laden ?r)) (at end (grips ?r ?i))))
@@ -41,23 +40,20 @@ class Layout:
     height: int
     chargers: tuple[str, ...] = ("c0-0",)
     full: int = 40
-    exclusive: bool = True
-    # A lane's length is drawn from these. It is what driving takes of time and of energy.
-    lengths: tuple[int, ...] = (1,)
 
 
 class Floor:
-    """`before` is called at the start of each step with its duration, and may block or raise."""
+    """`before` is called at the start of each step, and may block or raise."""
 
-    def __init__(self, layout: Layout, seed: int = 0, ahead: int = 1) -> None:
-        rng, self.layout = random.Random(seed), layout
+    def __init__(self, layout: Layout, ahead: int = 1) -> None:
+        self.layout = layout
         points = list(itertools.product(range(layout.width), range(layout.height)))
         self.cells = [f"c{x}-{y}" for x, y in points]
         self.lanes = {("depot", self.cells[0]): 1}
         for x, y in points:
             for here, there in (f"c{x}-{y}", f"c{x + 1}-{y}"), (f"c{x}-{y}", f"c{x}-{y + 1}"):
                 if there in self.cells:
-                    self.lanes[here, there] = self.lanes[there, here] = rng.choice(layout.lengths)
+                    self.lanes[here, there] = self.lanes[there, here] = 1
         self.distance = distances(["depot", *self.cells], self.lanes)
         self.robots: dict[str, str] = {}
         self.targets: dict[str, str] = {}
@@ -67,7 +63,7 @@ class Floor:
         self.steps = 0
         self.illegal: list[str] = []
         self.stranded: set[str] = set()
-        self.before: Callable[[Step, int], object] = lambda *_: None
+        self.before: Callable[[Step], object] = lambda _: None
         self.lock = threading.Lock()
         self.executor = Executor(ahead=ahead)
         for action in ("drive", "pick", "place", "charge"):
@@ -90,11 +86,8 @@ class Floor:
         kinds = (self.robots, "bot"), (self.items, "item"), (["depot", *self.cells], "cell")
         objects = "\n".join(f"{' '.join(names)} - {kind}" for names, kind in kinds if names)
         init = "\n".join(facts)
-        free, occupy = "(at start (not (occupied ?b)))", "(at start (occupied ?b)) (at end (not (occupied ?a)))"
         files = {
-            "domain.pddl": DOMAIN.format(
-                full=self.layout.full, free=free * self.layout.exclusive, occupy=occupy * self.layout.exclusive
-            ),
+            "domain.pddl": DOMAIN.format(full=self.layout.full),
             "problem.pddl": f"(define (problem site) (:domain floor)\n(:objects\n{objects})\n(:init\n{init}))\n",
             "world.toml": f'agent_types = ["bot"]\n{settings}\n[phrases]\nlies = ["bring {{0}} to {{1}}"]\n',
         }
@@ -111,7 +104,7 @@ class Floor:
             if step.action == "drive":
                 self.targets[robot] = args[1]
         try:
-            self.before(step, self.lanes[args[0], args[1]] if step.action == "drive" else 1 + 2 * (len(args) == 1))
+            self.before(step)
             with self.lock:
                 self.apply(robot, step.action, args)
         finally:
@@ -121,7 +114,7 @@ class Floor:
     def is_possible(self, robot: str, action: str, args: tuple[str, ...]) -> bool:
         here = self.robots.get(robot)
         if action == "drive":
-            is_taken = self.layout.exclusive and args[1] in (*self.robots.values(), *self.targets.values())
+            is_taken = args[1] in (*self.robots.values(), *self.targets.values())
             return here == args[0] and not is_taken and self.energy[robot] >= self.lanes[args[0], args[1]]
         if action == "charge":
             return here == args[0]

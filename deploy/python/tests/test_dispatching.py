@@ -30,7 +30,7 @@ class InHall(InFolder):
         self.floor.before = self.before
         self.addCleanup(lambda: self.assertEqual(self.floor.illegal, []))
 
-    def before(self, step: Step, _duration: int) -> None:
+    def before(self, step: Step) -> None:
         self.log.append((step.robot, step.action, *step.args))
         if step.action == "drive" and (gate := self.gates.get((step.robot, step.args[0]))):
             gate.wait(HANG)
@@ -80,7 +80,7 @@ class Choice(InHall):
         self.start()
         # They move only as the test lets them, so they are under way during all the short orders.
         pace = threading.Semaphore(0)
-        self.floor.before = lambda step, _: step.robot == "r0" or pace.acquire(timeout=0.5)
+        self.floor.before = lambda step: step.robot == "r0" or pace.acquire(timeout=0.5)
         long = self.orders({"i2": "c15-2", "i4": "c15-4"})
         for x in range(1, 4):
             self.done(self.team.submit(goal=f"(lies i0 c{x}-0)"))
@@ -100,7 +100,7 @@ class Choice(InHall):
     def test_a_far_order_is_not_passed_over_for_ever(self) -> None:
         self.build(["." * 20] * 2, {"r0": "c0-0"}, {"far": "c19-0", "a": "c0-0", "b": "c0-0"})
         self.start()
-        self.floor.before = lambda *_: time.sleep(0.02)
+        self.floor.before = lambda _: time.sleep(0.02)
         self.team.pause()
         far = self.order("far", "c18-0")
         near = [self.team.submit(goal=f"(lies {'ab'[n % 2]} c{1 - n // 2 % 2}-0)") for n in range(4)]
@@ -223,7 +223,7 @@ class LocalTrouble(InHall):
         self.build(["." * 12] * 3, robots, {"a": "c0-0", "b": "c11-1", "c": "c2-0", "d": "c11-2"})
         self.start()
         links = {}
-        self.floor.before = lambda step, _: links.update({step.robot: step._link})
+        self.floor.before = lambda step: links.update({step.robot: step._link})
         self.done(*self.orders({"a": "c1-0", "b": "c10-1"}))
         self.floor.before = self.before
         # r2 has had no step, so it may not have connected yet.
@@ -268,9 +268,9 @@ class LocalTrouble(InHall):
         self.build(["." * 13, "." + "#" * 11 + ".", "." * 13], {"r0": "c0-0"}, {"i": "c0-0"})
         self.start(in_rounds)
 
-        def once_seen(step: Step, duration: int) -> None:
+        def once_seen(step: Step) -> None:
             eventually(lambda: self.team.status().robots[0].attempt == step.id)
-            self.before(step, duration)
+            self.before(step)
 
         # At this pace a robot has four committed steps. Faster ones have up to eight. The coordinator times a step from
         # when it sees it.

@@ -43,7 +43,7 @@ class Corridor(InFolder):
         eventually(lambda: len(self.granted()) == ahead)
         return self.team
 
-    def before(self, step: Step, _: int) -> None:
+    def before(self, step: Step) -> None:
         self.steps.append(step)
         self.release.wait(2 * HANG)
         if step is self.steps[0] and self.outcome:

@@ -7,7 +7,6 @@ import os
 import resource
 import tempfile
 from collections.abc import Iterator
-from typing import Any
 
 import program
 
@@ -15,12 +14,6 @@ Row = list[object]
 TIME_LIMIT_S = 900
 LIMITS = [f"--time-limit={TIME_LIMIT_S}", "--join-limit=300"]
 OPEN_FILES = 20_000
-
-
-def succeeded(result: dict[str, Any]) -> dict[str, Any]:
-    if result["outcome"] != "success":
-        raise SystemExit(f"{result['outcome']}: {result.get('reason')}")
-    return result
 
 
 def warehouse(lamma: program.Lamma, robots: int) -> str:
@@ -51,7 +44,8 @@ def processes(lamma: program.Lamma, sizes: list[int]) -> Iterator[Row]:
     resource.setrlimit(resource.RLIMIT_NOFILE, (OPEN_FILES, OPEN_FILES))
     for robots in sizes or [1000, 3000]:
         run = lamma.measure("run", warehouse(lamma, robots), *LIMITS)
-        succeeded(run.result)
+        if run.result["outcome"] != "success":
+            raise SystemExit(f"{run.result['outcome']}: {run.result.get('reason')}")
         floor = cpu_of_starts(lamma, robots)
         yield [robots, f"{run.cpu_s:.1f}", f"{floor:.1f}", f"{run.cpu_s / floor:.1f}", kib_per_robot(lamma, robots)]
 
