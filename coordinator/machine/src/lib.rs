@@ -1,6 +1,6 @@
 //! The coordinator's state [`machine`] for one run, with what it knows of the [`fleet`] and asks of a [`language`] model.
 //!
-//! Internal to lamma. `lamma-coordinator` re-exports what users may rely on.
+//! Internal to lamma. Only `lamma-team` is public.
 
 pub mod baselines;
 pub mod fleet;

@@ -1,6 +1,6 @@
 //! From a goal to a team's plan: the [`auction`] with its allocators and improvers, and the proofs that there is none.
 //!
-//! Internal to lamma. `lamma-coordinator` re-exports what users may rely on.
+//! Internal to lamma. Only `lamma-team` is public.
 
 pub mod auction;
 pub mod central;
