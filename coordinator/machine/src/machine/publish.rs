@@ -113,10 +113,10 @@ impl Coordinator {
             let members = Vec::from_iter(serving.remove(&s).unwrap_or_default());
             let names: Vec<String> = members.iter().map(|&m| self.name_of(AgentId(m as u16))).collect();
             if !members.is_empty() && self.mission.who.insert(s, members.clone()) != Some(members) {
-                let who = if names.len() > MOST_NAMES {
-                    format!("{} robots", names.len())
-                } else {
-                    names.join(" and ")
+                let who = match &names[..] {
+                    _ if names.len() > MOST_NAMES => format!("{} robots", names.len()),
+                    [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+                    _ => names.concat(),
                 };
                 let what = if is_listed { String::new() } else { format!(": {}", shortened(&subgoal.text)) };
                 announced.push(format!("sub-task {} goes to {who}{what}", subgoal.id));
