@@ -46,6 +46,7 @@ pub use household::built_in::Offline;
 pub use household::built_in::common_sense::{doubts, with_common_sense};
 pub use household::built_in::nouns::named_types;
 pub use household::built_in::parsed::Constraints;
+pub use household::built_in::risk::Risk;
 pub use household::built_in::robots::named_robots;
 pub use household::built_in::squash;
 pub use household::chat::Prompts;

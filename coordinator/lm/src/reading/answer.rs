@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::assumption::Note;
 use super::restrictions::{Ban, Restrictions};
+use crate::Risk;
 
 /// The longest instruction that is read without a chat model, in bytes.
 const LONGEST_INSTRUCTION: usize = 16 * 1024;
@@ -115,6 +116,8 @@ impl Answer {
 pub struct Provenance {
     /// The instruction names none of the goals, and the built-in model has inferred them.
     pub is_inferred: bool,
+    /// The signs of a misreading, if the built-in model's network has read the instruction.
+    pub risk: Option<Risk>,
     /// The goals are those of a situation in the user's lexicon.
     pub is_defined: bool,
     /// Every word was read by the grammar or as a plain command, and none by the network.

@@ -15,6 +15,7 @@ mod modules;
 mod names;
 mod offline;
 mod polarity;
+mod risk;
 mod server;
 mod wording;
 mod worlds;

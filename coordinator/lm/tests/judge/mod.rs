@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
-use lamma_lm::{Answer, ObjectView, Offline, Request, RobotView};
+use lamma_lm::{Answer, ObjectView, Offline, Request, Risk, RobotView};
 
 /// What a line asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,6 +38,8 @@ pub struct Outcome {
     pub good: bool,
     /// Whether it asked back.
     pub asked: bool,
+    /// The signs of a misreading, if the network has answered.
+    pub risk: Option<Risk>,
     /// How sure it was of its best reading, and whether that is as meant, asked back or not.
     pub best: (f64, bool),
     /// Whether order, robots and prohibitions are as they were said; none where the line says nothing of them.
@@ -86,6 +88,10 @@ pub fn outcomes(text: &str, offline: &Offline) -> Result<Vec<Outcome>, String> {
             kind,
             good,
             asked: matches!(answer, Answer::Clarify(_)),
+            risk: match &answer {
+                Answer::Understood(reading) => reading.provenance.risk,
+                Answer::Clarify(_) => None,
+            },
             best: best(&answer, goal, objects),
             extra: parts.next().map(|extra| extra::is_kept(&answer, extra, objects)),
             told,

@@ -12,7 +12,7 @@ use crate::worlds::in_world;
 fn an_object_goes_to_each_place_and_through_each_state() {
     for (instruction, steps) in [
         (
-            "Take the mug first to the microwave, then to the fridge",
+            "Take the mug to the microwave, then to the fridge",
             &["PutObject Mug_1 Microwave_1", "PutObject Mug_1 Fridge_1"][..],
         ),
         (

@@ -52,6 +52,7 @@ pub fn answer(
     let offered: Vec<String> = readings.iter().map(|reading| in_short(&reading.subtasks)).collect();
     let question = match (&missing, offered.is_empty()) {
         (Some(problem), _) => format!("I cannot act on this yet: {problem}. What should be done?"),
+        (None, false) if offered.len() == 1 => format!("Do you mean: {}?", offered[0]),
         (None, false) => format!("Which of these do you mean: {}?", offered.join(" – or: ")),
         (None, true) => format!("I found nothing to do in \"{said}\". What should the end result be?"),
     };

@@ -206,7 +206,8 @@ fn drop_inapplicable<'t>(
     });
 }
 
-fn is_covered(noun: &Noun, reading: &Reading, room: &Room<'_>) -> bool {
+/// Whether a reading has a use for what a name stands for.
+pub fn is_covered(noun: &Noun, reading: &Reading, room: &Room<'_>) -> bool {
     let candidates = noun.candidates(room);
     let is_it = |name: &String| candidates.iter().chain(noun.kinds).any(|kind| *kind == room.kind_of(name));
     let uses = |wish: &Wish| {

@@ -8,6 +8,7 @@
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
 //! compares the result with what the `tagger` says was requested, and `audit` and `amounts` with the words.
 //! `drinks` and `stages` add what the network passes over. `subtasks` makes goals of it all, and `answer` acts or asks.
+//! `risk` tells which of the network's readings the user should confirm.
 //! The programs in `training/` make the weights. Everything is deterministic.
 
 pub(crate) mod amounts;
@@ -31,6 +32,7 @@ pub(crate) mod nouns;
 pub(crate) mod parsed;
 mod pipeline;
 pub(crate) mod reading;
+pub(crate) mod risk;
 pub(crate) mod robots;
 pub(crate) mod room;
 pub(crate) mod sentence;
@@ -63,6 +65,7 @@ use lamma_network::weights::Weights;
 use lexicon::Lexicon;
 use parsed::Constraints;
 use reading::Reading;
+use risk::Risk;
 use room::{Room, spaced};
 use states::Label;
 pub use text::squash;
@@ -141,7 +144,7 @@ impl Offline {
         self.lexicon.extend(name, text)
     }
 
-    /// What it makes of an instruction.
+    /// What it makes of an instruction. [`crate::doubts`] tells whether a reading should be confirmed first.
     pub fn read(&self, request: &Request) -> Answer {
         let mut answer = self.answer(request, Implications::Added);
         for reading in answer.readings_mut() {
@@ -196,8 +199,10 @@ impl Offline {
             add_implications(&mut reading, &requests, &room);
         }
         let instruments = instruments::enforced(&reading, &room);
+        let is_inferred = audit::is_inferred(&reading, &asked.text, &room);
         let provenance = Provenance {
-            is_inferred: audit::is_inferred(&reading, &asked.text, &room),
+            is_inferred,
+            risk: Risk::of(&reading, &asked.text, is_inferred, &room),
             is_defined: reading.defined,
             is_parsed: reading.plain || reading.parsed,
             wording: Some(self.lexicon.reworded(&requests, &room).0.text),

@@ -42,7 +42,7 @@ fn a_run_asks_before_executors_act_on_a_guess() {
     let misread = "Throw away whichever is smaller, the egg or the bread";
     assert_eq!(in_kitchen(misread, &[]), 12);
     assert_eq!(in_kitchen("Slice the larger of the potato and the bread", &["--assume"]), 12);
-    assert_eq!(in_kitchen(misread, &["--no-confirm"]), 0);
+    assert_eq!(in_kitchen(misread, &["--no-confirm", "--assume"]), 0);
     assert_eq!(in_kitchen(misread, &["--reading", "1"]), 0);
     assert_eq!(in_kitchen("Slice the tomato, then switch off the light", &[]), 0);
 

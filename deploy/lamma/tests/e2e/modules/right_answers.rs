@@ -159,15 +159,16 @@ fn a_standing_team_takes_no_inferred_restriction_for_a_proof() {
         ("Put the tomato in the fridge, but don't use the fridge for the egg", 11),
         ("Put the tomato in the fridge without opening the fridge", 10),
     ];
-    for (world, cases) in [
-        (&["--world", WAREHOUSE][..], &warehouse[..]),
-        (&["--scene", "FloorPlan6", "--team", "robot1"], &kitchen),
+    for (world, cases, flags) in [
+        (&["--world", WAREHOUSE][..], &warehouse[..], &[][..]),
+        // The built-in model doubts its reading of the first sentence.
+        (&["--scene", "FloorPlan6", "--team", "robot1"], &kitchen, &["--assume"]),
     ] {
         let folder = Folder::new("standing-inferred");
         let team = Team::up(&folder, world);
         for (said, expected) in cases {
-            let (code, mission) =
-                json(&output(&folder, &["submit", said, "--run", "run", "--wait", "--format", "json"]));
+            let submit = ["submit", said, "--run", "run", "--wait", "--format", "json"];
+            let (code, mission) = json(&output(&folder, &[&submit[..], flags].concat()));
             assert_eq!(code, *expected, "{mission}");
             team.ok(&["cancel", mission["id"].as_str().unwrap()]);
         }

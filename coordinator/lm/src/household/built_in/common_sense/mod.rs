@@ -11,6 +11,7 @@ use crate::household::built_in::descriptions;
 use crate::household::built_in::parsed::Constraints;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::sentence::Sentence;
+use crate::household::built_in::subtasks::in_short;
 use crate::household::built_in::text::listed;
 use crate::household::goals::goals;
 use crate::text::language::foreign;
@@ -53,6 +54,10 @@ pub fn doubts(
     if are_places_known && split(&request.instruction).1.is_empty() {
         let text = constraints.without_restrictions(request);
         found.extend(descriptions::contradictions(reading, &text, &room));
+    }
+    // A specific reason says more than the estimate does.
+    if found.is_empty() && !request.assume && reading.provenance.risk.is_some_and(|risk| risk.is_doubtful()) {
+        found.push(format!("I took the instruction to mean \"{}\"", in_short(&reading.subtasks)));
     }
     found
 }
