@@ -1,6 +1,9 @@
 //! Random numbers that are the same everywhere: SplitMix64 (Steele, Lea & Flood, "Fast splittable pseudorandom
 //! number generators", OOPSLA 2014), with a seed made of a number and words.
 
+use std::hash::Hasher;
+
+use fnv::FnvHasher;
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
@@ -17,12 +20,13 @@ impl From<u64> for Seed {
 impl Seed {
     /// A stream of its own for each number and list of words.
     pub fn new(seed: u64, words: &[&str]) -> Self {
-        // FNV-1a folds the words in; a separator keeps ("ab", "c") and ("a", "bc") apart.
-        let mut hash = 0xcbf2_9ce4_8422_2325 ^ seed;
-        for byte in words.iter().flat_map(|w| w.bytes().chain([0xff])) {
-            hash = (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
+        let mut hasher = FnvHasher::with_key(FnvHasher::default().finish() ^ seed);
+        for word in words {
+            hasher.write(word.as_bytes());
+            // A separator keeps ("ab", "c") and ("a", "bc") apart.
+            hasher.write_u8(0xff);
         }
-        hash.into()
+        hasher.finish().into()
     }
 
     /// The next number.
@@ -34,5 +38,15 @@ impl Seed {
     pub fn below(&mut self, limit: usize) -> usize {
         // The remainder's bias is below 2^-50 for the sizes of a household.
         usize::try_from(self.next_u64() % (limit.max(1) as u64)).unwrap_or(0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stored_seed_keeps_its_stream() {
+        assert_eq!(Seed::new(7, &["ab", "c"]).next_u64(), Seed::from(0x32af_f7d7_3716_772c).next_u64());
     }
 }

@@ -1,7 +1,9 @@
 //! Writes generated files without overwriting anything that a person has edited.
 
+use std::hash::Hasher;
 use std::path::Path;
 
+use fnv::FnvHasher;
 use lamma_world::{ON_LOST_FILE, WorldError};
 
 use crate::error::Result;
@@ -41,9 +43,18 @@ fn is_unedited(name: &str, text: &str) -> bool {
 
 fn first_line(name: &str, body: &str) -> String {
     // FNV-1a, because the standard library's hash may change between releases.
-    let hash = body
-        .bytes()
-        .fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3));
+    let mut hasher = FnvHasher::default();
+    hasher.write(body.as_bytes());
     let comment = if name.ends_with(".toml") { '#' } else { ';' };
-    format!("{comment} {NOTICE} {hash:016x}")
+    format!("{comment} {NOTICE} {:016x}", hasher.finish())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stored_checksum_still_matches() {
+        assert!(is_unedited("domain.pddl", &format!("; {NOTICE} 85944171f73967e8\nfoobar")));
+    }
 }

@@ -4,8 +4,11 @@
 //! replaced only while it matches one of its lines, so a file that the user has edited is safe too.
 
 use std::fs::{self, File, Permissions};
+use std::hash::Hasher;
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
+
+use fnv::FnvHasher;
 
 use crate::error::{Failure, is_shortage};
 
@@ -155,9 +158,7 @@ fn predates_ledgers(folder: &Path) -> bool {
 
 /// FNV-1a, which is the same on every host and in every version.
 pub fn checksum(bytes: &[u8]) -> u64 {
-    let mut hash = 0xcbf2_9ce4_8422_2325_u64;
-    for byte in bytes {
-        hash = (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3);
-    }
-    hash
+    let mut hasher = FnvHasher::default();
+    hasher.write(bytes);
+    hasher.finish()
 }

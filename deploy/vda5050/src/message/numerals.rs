@@ -4,6 +4,10 @@
 //! A numeral is a 1, a payload and two check digits. The 1 keeps its length through a conversion to a number, and keeps
 //! ten digits within 32 bits. The check digits tell it from most ids of others, and one kind of numeral from the other.
 
+use std::hash::Hasher;
+
+use fnv::FnvHasher;
+
 /// With fewer digits, two steps would too often get the same numeral.
 pub(super) const FEWEST_DIGITS: usize = 8;
 /// The length of a numeral for a vehicle that states no limit.
@@ -62,8 +66,9 @@ impl IdLimits {
 
 /// FNV-1a. It must never change, since a vehicle's state may show a numeral from before an upgrade.
 fn hash(text: &str) -> u64 {
-    text.bytes()
-        .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
+    let mut hasher = FnvHasher::default();
+    hasher.write(text.as_bytes());
+    hasher.finish()
 }
 
 /// How many payloads there are.

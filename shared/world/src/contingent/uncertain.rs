@@ -4,8 +4,10 @@
 //! taken out of the initial state.
 
 use std::collections::BTreeSet;
+use std::hash::Hasher;
 use std::ops::Range;
 
+use fnv::FnvHasher;
 use lamma_pddl::ast::{GroundAtom, Init};
 use lamma_pddl::{Source, Span};
 
@@ -107,10 +109,10 @@ fn around<T>(items: &[T], span: impl Fn(&T) -> Span, place: u32) -> Option<usize
 /// By the FNV-1a hash of the facts' text, so that every process draws the same.
 fn draw(group: &Statement) -> Option<&GroundAtom> {
     let text = String::from_iter(group.facts().map(ToString::to_string)).to_ascii_lowercase();
-    let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-    let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, step);
+    let mut hasher = FnvHasher::default();
+    hasher.write(text.as_bytes());
     // The low bits depend only on the low bits of the text.
-    group.facts().nth(((hash >> 32) as usize).checked_rem(group.literals.len())?)
+    group.facts().nth(((hasher.finish() >> 32) as usize).checked_rem(group.literals.len())?)
 }
 
 /// The `(and …)` that contingent benchmarks put around the entries of `:init`, and the entries.
