@@ -3,9 +3,9 @@
 mod latex;
 mod narrow;
 
-use std::fmt::Write;
 use std::ops::Range;
 
+use console::{Alignment, measure_text_width, pad_str};
 use lamma_plot::escaped as markup;
 use serde_json::Value;
 
@@ -35,8 +35,8 @@ pub struct Table {
 
 impl Table {
     fn width(&self, column: usize) -> usize {
-        let cells = self.rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count());
-        cells.chain(self.heads.get(column).map(|head| head.chars().count())).max().unwrap_or(0)
+        let cells = self.rows.iter().filter_map(|row| row.get(column)).map(|cell| measure_text_width(cell));
+        cells.chain(self.heads.get(column).map(|head| measure_text_width(head))).max().unwrap_or(0)
     }
 
     /// Each group with its columns.
@@ -55,7 +55,7 @@ impl Table {
         if !self.groups.is_empty() {
             let named = |line: String, (name, columns): (&str, Range<usize>)| {
                 let before: usize = widths[..columns.start].iter().map(|width| width + 2).sum();
-                format!("{line:before$}  {name}")
+                format!("{}  {name}", pad_str(&line, before, Alignment::Left, None))
             };
             out += &(self.spans().fold(String::new(), named) + "\n");
         }
@@ -64,9 +64,7 @@ impl Table {
             let mut line = String::new();
             for (column, (cell, &width)) in row.iter().zip(&widths).enumerate() {
                 let figure = if number == 0 { self.is_figures(column) } else { is_figure(cell) };
-                // Writing to a string does not fail.
-                let _ =
-                    if figure { write!(line, "  {cell:>width$}") } else { write!(line, "  {cell:<width$}") };
+                line += &padded(cell, width, figure);
             }
             out.push_str(line.trim_end());
             out.push('\n');
@@ -160,6 +158,11 @@ impl Table {
             markup(&self.title)
         )
     }
+}
+
+/// A cell with the gap before it. `format!` would pad by characters, of which some take two columns.
+fn padded(cell: &str, width: usize, is_right: bool) -> String {
+    format!("  {}", pad_str(cell, width, if is_right { Alignment::Right } else { Alignment::Left }, None))
 }
 
 fn is_figure(cell: &str) -> bool {

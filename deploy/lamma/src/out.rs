@@ -4,8 +4,9 @@ use std::fmt::Display;
 use std::io::{IsTerminal, Write};
 use std::os::fd::AsFd;
 
-use anstream::adapter::strip_str;
+use console::{Alignment, measure_text_width, pad_str};
 use lamma_experiments::table::Table;
+use textwrap::{Options, WordSeparator, WordSplitter};
 
 /// The width of a line where there is no terminal.
 const COLUMNS: usize = 100;
@@ -39,22 +40,26 @@ pub fn fitted(text: &str, width: usize) -> String {
 
 /// Breaks a line, which may have colours, at spaces. A word that is too long, such as a path, stays whole.
 fn broken(line: &str, width: usize) -> String {
-    if strip_str(line).to_string().chars().count() <= width {
+    if measure_text_width(line) <= width {
         return line.into();
     }
-    let (mut out, mut column) = (String::new(), 0);
-    for word in line.split_inclusive(' ') {
-        let length = strip_str(word.trim_end()).to_string().chars().count();
-        if length > 0 && column > HANGING && column + length >= width {
-            out.truncate(out.trim_end().len());
-            out.push('\n');
-            out.push_str(&" ".repeat(HANGING));
-            column = HANGING;
-        }
-        out.push_str(word);
-        column += length + 1;
-    }
-    out
+    // A value begins beside its label, however long its first word is.
+    let starts = line.match_indices(' ').map(|(at, _)| at + 1);
+    let start = starts.take_while(|&at| measure_text_width(&line[..at]) <= HANGING).last();
+    let (label, value) = line.split_at(start.unwrap_or(0));
+    let hanging = " ".repeat(HANGING);
+    let options = Options::new(width.saturating_sub(1))
+        .initial_indent(label)
+        .subsequent_indent(&hanging)
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .break_words(false);
+    textwrap::fill(value, options)
+}
+
+/// The text with spaces up to a width. `format!` would pad by characters, of which some take two columns.
+pub fn padded(text: &str, width: usize) -> String {
+    pad_str(text, width, Alignment::Left, None).into()
 }
 
 /// How many letters a line of standard output has.
@@ -73,7 +78,7 @@ pub fn wrap(words: &[String], between: &str, width: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in words {
         match lines.last_mut() {
-            Some(line) if (line.chars().count() + between.len() + word.chars().count()) < width => {
+            Some(line) if measure_text_width(line) + between.len() + measure_text_width(word) < width => {
                 line.push_str(between);
                 line.push_str(word);
             }
@@ -97,6 +102,14 @@ mod tests {
         assert_eq!(broken(line, 60), line);
         let lines = "\u{1b}[1mgoal\u{1b}[0m     two facts\n         are\n         /missing/from/this/state";
         assert_eq!(broken(line, 20), lines);
+        assert_eq!(broken("report   /a/very-long/path x", 12), "report   /a/very-long/path\n         x");
+    }
+
+    #[test]
+    fn wide_characters_take_two_columns() {
+        assert_eq!(broken("goal     仓库 入口 东侧", 20), "goal     仓库 入口\n         东侧");
+        assert_eq!(wrap(&["仓库".into(), "入口".into()], ", ", 8), ["仓库,", "入口"]);
+        assert_eq!(padded("仓库", 6), "仓库  ");
     }
 
     #[test]

@@ -201,7 +201,7 @@ fn chart(Chart { title, over, series }: &Chart<'_>, axes: Axes, bars: &[&ErrorBa
                 legend + 18.0,
                 escaped(series.name)
             );
-            legend += 30.0 + 6.5 * series.name.chars().count() as f64;
+            legend += 30.0 + 6.5 * textwrap::core::display_width(series.name) as f64;
         }
     }
     out

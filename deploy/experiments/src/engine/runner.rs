@@ -230,7 +230,7 @@ impl Progress {
         } else {
             self.bar.set_prefix(left);
             let width = tcgetwinsize(std::io::stderr()).map_or(0, |size| usize::from(size.ws_col));
-            if (1..line.chars().count()).contains(&width) {
+            if (1..console::measure_text_width(line)).contains(&width) {
                 self.bar.println(wrapped(line, width).join("\n"));
             } else {
                 self.bar.println(line);

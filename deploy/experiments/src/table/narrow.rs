@@ -1,7 +1,10 @@
 //! A table in a terminal that is narrower than its rows. Text wraps between words, and columns that still have no room go
 //! into a further block, which repeats the first column.
 
-use super::{Table, is_figure};
+use console::measure_text_width;
+use textwrap::{Options, WordSeparator, WordSplitter};
+
+use super::{Table, is_figure, padded};
 
 /// The space before each column.
 const GAP: usize = 2;
@@ -9,11 +12,11 @@ const GAP: usize = 2;
 const NARROWEST_TEXT: usize = 20;
 
 impl Table {
-    /// As [`Table::text`], in lines of at most `width` characters. Only a single word or figure can exceed that.
+    /// As [`Table::text`], in lines of at most `width` columns. Only a single word or figure can exceed that.
     pub fn text_within(&self, width: usize) -> String {
         let bare = Table { title: String::new(), notes: Vec::new(), ..self.clone() }.text();
         let mut lines = wrapped(&self.title, width);
-        if bare.lines().all(|line| line.chars().count() <= width) {
+        if bare.lines().all(|line| measure_text_width(line) <= width) {
             lines.extend(bare.lines().skip(1).map(String::from));
         } else {
             let blocks = self.blocks(width).into_iter().map(|columns| self.block(&columns, width).join("\n"));
@@ -32,9 +35,8 @@ impl Table {
     }
 
     fn least_width(&self, column: usize) -> usize {
-        let longest_word =
-            |text: &str| text.split_whitespace().map(|word| word.chars().count()).max().unwrap_or(0);
-        let needs = |cell: &String| match cell.chars().count() {
+        let longest_word = |text: &str| text.split_whitespace().map(measure_text_width).max().unwrap_or(0);
+        let needs = |cell: &String| match measure_text_width(cell) {
             length if is_figure(cell) => length,
             length => longest_word(cell).max(length.min(NARROWEST_TEXT)),
         };
@@ -61,7 +63,7 @@ impl Table {
     fn block(&self, columns: &[usize], width: usize) -> Vec<String> {
         let mut widths = Vec::from_iter(columns.iter().map(|&column| self.least_width(column)));
         let wanted =
-            Vec::from_iter(columns.iter().map(|&it| self.width(it).max(self.head(it).chars().count())));
+            Vec::from_iter(columns.iter().map(|&it| self.width(it).max(measure_text_width(&self.head(it)))));
         for _ in widths.iter().map(|least| least + GAP).sum::<usize>()..width {
             let neediest = (0..widths.len())
                 .filter(|&at| wanted[at] > widths[at])
@@ -87,26 +89,21 @@ fn side_by_side(cells: impl Iterator<Item = (String, bool)>, widths: &[usize]) -
     let height = cells.iter().map(|(lines, ..)| lines.len()).max().unwrap_or(0);
     let line = |number: usize| {
         let parts = cells.iter().map(|(lines, right, width)| {
-            let text = lines.get(number).map_or("", String::as_str);
-            if *right { format!("  {text:>width$}") } else { format!("  {text:<width$}") }
+            padded(lines.get(number).map_or("", String::as_str), *width, *right)
         });
         String::from_iter(parts).trim_end().to_owned()
     };
     (0..height).map(line).collect()
 }
 
-/// The words in lines of at most `width` characters.
+/// The words in lines of at most `width` columns. A longer word, such as a path, stays whole.
 pub(crate) fn wrapped(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= width => {
-                line.extend([" ", word])
-            }
-            _ => lines.push(word.into()),
-        }
-    }
-    lines
+    let options = Options::new(width)
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .break_words(false);
+    let words = Vec::from_iter(text.split_whitespace()).join(" ");
+    textwrap::fill(&words, options).lines().map(String::from).collect()
 }
 
 #[cfg(test)]
@@ -131,10 +128,20 @@ mod tests {
         assert_eq!(table.text_within(200), table.text());
         for width in 44..120 {
             let text = table.text_within(width);
-            assert!(text.lines().all(|line| line.chars().count() <= width), "{width}:\n{text}");
+            assert!(text.lines().all(|line| measure_text_width(line) <= width), "{width}:\n{text}");
             let words = Vec::from_iter(text.split_whitespace());
             assert!(table.text().split_whitespace().all(|word| words.contains(&word)), "{width}:\n{text}");
             assert!(text.contains(row[1]), "{width}:\n{text}");
         }
+    }
+
+    #[test]
+    fn wide_characters_line_up() {
+        let rows = [["仓库 入口 东侧 装卸 平台 一号", "12"], ["dock", "3"]];
+        let rows = rows.map(|row| row.map(String::from).into()).into();
+        let table = Table { title: "t".into(), heads: vec!["place", "runs"], rows, ..Table::default() };
+        let widths = |text: String| Vec::from_iter(text.lines().skip(1).map(measure_text_width));
+        assert_eq!(widths(table.text()), [37; 3]);
+        assert_eq!(widths(table.text_within(30)), [30, 30, 11, 30]);
     }
 }

@@ -17,7 +17,7 @@ use serde_json::json;
 
 use super::answer;
 use crate::cli::{ClientCommand, Format, RuleCommand, StepOutcome, SubmitArgs};
-use crate::out::say;
+use crate::out::{padded, say};
 
 /// The most finished missions that `lamma status` lists as text.
 const RECENT: usize = 20;
@@ -222,7 +222,8 @@ fn once_planned(client: &mut Client, mut mission: MissionStatus) -> Result<Missi
 
 fn describe(mission: &MissionStatus, width: usize, names: &WrittenNames) -> String {
     let (id, state) = (&mission.submission.id, mission.state);
-    let mut text = format!("{id:width$}  {state:10}  {}", plain(mission.submission.objective.text()));
+    let mut text =
+        format!("{}  {state:10}  {}", padded(id, width), plain(mission.submission.objective.text()));
     if !mission.robots.is_empty() {
         let robots = Vec::from_iter(mission.robots.iter().map(|robot| names.name(robot)));
         text += &format!("  [{}]", plain(&robots.join(", ")));
@@ -336,7 +337,7 @@ fn print(answer: &Answer, names: &WrittenNames) {
     let missions = &answer.missions[older..];
     let heads = missions.iter().map(|m| m.submission.id.as_str());
     let heads = heads.chain(answer.robots.iter().map(|robot| names.name(&robot.name)));
-    let width = heads.map(|name| name.chars().count()).max().unwrap_or(0);
+    let width = heads.map(console::measure_text_width).max().unwrap_or(0);
     missions.iter().for_each(|mission| say(describe(mission, width, names)));
     if !missions.is_empty() && !answer.robots.is_empty() {
         say("");
@@ -346,8 +347,8 @@ fn print(answer: &Answer, names: &WrittenNames) {
         let step = [&robot.step, &attempt].into_iter().flatten().map(|detail| plain(detail));
         let details =
             Vec::from_iter(step.chain(details_of(robot).iter().map(|it| plain(&names.sentence(it)))));
-        say(format!("{:width$}  {:10}  {}", plain(names.name(&robot.name)), robot.state, details.join("; "))
-            .trim_end());
+        let name = padded(&plain(names.name(&robot.name)), width);
+        say(format!("{name}  {:10}  {}", robot.state, details.join("; ")).trim_end());
     }
     answer.alarms.iter().for_each(|alarm| say(plain(&names.sentence(&describe_alarm(alarm)))));
     answer.robots.iter().filter_map(advice_if_overdue).for_each(say);

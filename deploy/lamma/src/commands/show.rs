@@ -12,7 +12,7 @@ use lamma_team::exit;
 use serde_json::json;
 
 use crate::cli::{Format, ShowArgs};
-use crate::out::{columns, say, terminal_columns, wrap};
+use crate::out::{columns, padded, say, terminal_columns, wrap};
 
 const HEAD: Style = Style::new().bold();
 
@@ -112,7 +112,8 @@ fn scene_lines(room: &Inventory) -> Vec<String> {
 /// Rows of a name and a list, which goes on below itself.
 pub(super) fn rows<N: AsRef<str>>(table: impl IntoIterator<Item = (N, Vec<String>)>) -> Vec<String> {
     let table: Vec<(N, Vec<String>)> = table.into_iter().collect();
-    let width = table.iter().map(|(name, _)| name.as_ref().chars().count()).max().unwrap_or(0) + 4;
+    let width =
+        table.iter().map(|(name, _)| console::measure_text_width(name.as_ref())).max().unwrap_or(0) + 4;
     let line = |(name, things): &(N, Vec<String>)| {
         let room = columns().saturating_sub(width);
         let mut list = wrap(things, ", ", room);
@@ -120,7 +121,7 @@ pub(super) fn rows<N: AsRef<str>>(table: impl IntoIterator<Item = (N, Vec<String
             let words = |line: &String| Vec::from_iter(line.split(' ').map(String::from));
             list = list.iter().flat_map(|line| wrap(&words(line), " ", room + 1)).collect();
         }
-        let first = format!("  {:1$}", name.as_ref(), width - 2);
+        let first = format!("  {}", padded(name.as_ref(), width - 2));
         let heads = std::iter::once(first).chain(std::iter::repeat(" ".repeat(width)));
         heads.zip(list).map(|(head, list)| head + &list).collect::<Vec<_>>()
     };

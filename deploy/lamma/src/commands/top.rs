@@ -105,13 +105,7 @@ fn show(team: &Team, status: &Answer, format: Format, height: &mut usize) -> boo
 
 /// The table, its lines cut to the width.
 fn table(team: &Team, status: &Answer, width: usize) -> Vec<String> {
-    let cut = |text: &str, width: usize| -> String {
-        if text.chars().count() <= width {
-            text.into()
-        } else {
-            text.chars().take(width.saturating_sub(1)).chain(['…']).collect()
-        }
-    };
+    let cut = |text: &str, width: usize| console::truncate_str(text, width, "…").into_owned();
     let state = team.outcome.as_ref().map_or(team.phase.clone(), |outcome| outcome.replace('_', " "));
     let state = if state.is_empty() { "starting".to_string() } else { state };
     let head = format!("run {}  {state}  {:.1} s", team.run, team.elapsed_ms / 1e3);

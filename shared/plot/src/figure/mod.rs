@@ -6,6 +6,9 @@ mod style;
 
 use std::fmt::Write;
 
+use textwrap::core::display_width;
+use textwrap::{Options, WordSeparator, WordSplitter};
+
 use self::scale::Scale;
 use self::style::Style;
 
@@ -89,18 +92,11 @@ pub fn escaped(text: &str) -> String {
 /// The text in lines of about this width. A longer word is broken, and more than four lines are cut.
 fn wrapped(text: &str, width: f64) -> Vec<String> {
     const MOST_LINES: usize = 4;
-    let most = ((width / CHARACTER) as usize).max(4);
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        for piece in Vec::from_iter(word.chars()).chunks(most).map(String::from_iter) {
-            match lines.last_mut() {
-                Some(line) if line.chars().count() + piece.chars().count() < most => {
-                    line.extend([" ", &piece])
-                }
-                _ => lines.push(piece),
-            }
-        }
-    }
+    let options = Options::new(((width / CHARACTER) as usize).max(4))
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation);
+    let words = Vec::from_iter(text.split_whitespace()).join(" ");
+    let mut lines = Vec::from_iter(textwrap::fill(&words, options).lines().map(String::from));
     if lines.len() > MOST_LINES {
         lines.truncate(MOST_LINES);
         lines[MOST_LINES - 1].push('…');
@@ -154,7 +150,7 @@ impl Figure {
     fn legend(&self, width: f64) -> (String, f64) {
         let (mut out, mut x, mut y) = (String::new(), LEFT, 0.0);
         for (index, name) in self.series.iter().enumerate().filter(|(_, name)| !name.is_empty()) {
-            let length = 48.0 + CHARACTER * name.chars().count() as f64;
+            let length = 48.0 + CHARACTER * display_width(name) as f64;
             if out.is_empty() || x + length > width {
                 (x, y) = (LEFT, y + LINE + 3.0);
             }
@@ -348,5 +344,7 @@ mod tests {
     fn long_labels_are_broken_and_cut() {
         assert_eq!(wrapped("kill any at time random", 90.0), ["kill any at", "time random"]);
         assert_eq!(wrapped(&"x".repeat(99), 28.0), ["xxxx", "xxxx", "xxxx", "xxxx…"]);
+        assert_eq!(wrapped("仓库入口", 28.0), ["仓库", "入口"]);
+        assert_eq!(wrapped(" ", 28.0), [""; 0]);
     }
 }
