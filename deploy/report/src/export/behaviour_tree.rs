@@ -132,16 +132,8 @@ fn id(name: &str) -> String {
 
 /// Text in an attribute.
 fn escaped(text: &str) -> String {
-    let letter = |c: char| match c {
-        '&' => "&amp;".to_string(),
-        '<' => "&lt;".to_string(),
-        '>' => "&gt;".to_string(),
-        '"' => "&quot;".to_string(),
-        // XML has no way to write most of them.
-        c if c.is_control() => " ".to_string(),
-        c => c.to_string(),
-    };
-    text.chars().map(letter).collect()
+    // XML has no way to write most control characters.
+    html_escape::encode_double_quoted_attribute(&text.replace(char::is_control, " ")).into()
 }
 
 /// Text in a comment, where two hyphens would end it.

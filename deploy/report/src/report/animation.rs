@@ -388,5 +388,5 @@ fn square([x, y]: Point, side: f64) -> String {
 }
 
 fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace(char::is_control, " ")
+    html_escape::encode_text(&text.replace(char::is_control, " ")).into()
 }

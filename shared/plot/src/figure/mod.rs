@@ -86,7 +86,7 @@ pub struct Span {
 /// Escapes text for SVG and HTML.
 pub fn escaped(text: &str) -> String {
     let printable = text.replace(|c: char| c.is_control() && c != '\n', " ");
-    printable.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    html_escape::encode_double_quoted_attribute(&printable).into()
 }
 
 /// The text in lines of about this width. A longer word is broken, and more than four lines are cut.
