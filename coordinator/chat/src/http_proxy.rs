@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use ipnet::IpNet;
 use ureq::http::Uri;
 use ureq::{Proxy, ProxyProtocol};
 
@@ -46,14 +47,10 @@ fn covers(entry: &str, host: &str) -> bool {
         return entry == "*"
             || !domain.is_empty() && (host == domain || host.ends_with(&format!(".{domain}")));
     };
-    let (network, prefix) = entry.split_once('/').unwrap_or((entry, "128"));
-    let (width, differing) = match (bare_host(network).parse::<IpAddr>(), address) {
-        (Ok(IpAddr::V4(network)), IpAddr::V4(own)) => (32, u128::from(network.to_bits() ^ own.to_bits())),
-        (Ok(IpAddr::V6(network)), IpAddr::V6(own)) => (128, network.to_bits() ^ own.to_bits()),
-        _ => return entry == "*",
-    };
-    let equal_bits = differing.leading_zeros() - (128 - width);
-    prefix.parse::<u32>().is_ok_and(|prefix| equal_bits >= prefix.min(width))
+    let entry = entry.replace(['[', ']'], "");
+    entry == "*"
+        || entry.parse() == Ok(address)
+        || entry.parse::<IpNet>().is_ok_and(|it| it.contains(&address))
 }
 
 #[cfg(test)]
@@ -92,6 +89,9 @@ mod tests {
             ("192.0.2.7", "192.0.2.7", true),
             ("192.0.2.7,", "192.0.2.6", false),
             ("2001:db8::/32", "[2001:db8::5]", true),
+            ("[2001:db8::5]", "[2001:db8::5]", true),
+            ("192.0.2.9/24", "192.0.2.7", true),
+            ("::/0", "192.0.2.7", false),
             ("*", "192.0.2.7", true),
             (",", "model.invalid", false),
         ] {
