@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use unicode_normalization::UnicodeNormalization;
+
 /// A token and the letters of the text that it stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
@@ -106,13 +108,8 @@ fn plain(c: char) -> char {
         '\u{2018}' | '\u{2019}' | '\u{b4}' | '`' => '\'',
         '\u{201c}' | '\u{201d}' | '\u{201e}' => '"',
         '\u{2013}' | '\u{2014}' => '-',
-        '\u{c0}'..='\u{c5}' | '\u{e0}'..='\u{e5}' => 'a',
-        '\u{c7}' | '\u{e7}' => 'c',
-        '\u{c8}'..='\u{cb}' | '\u{e8}'..='\u{eb}' => 'e',
-        '\u{cc}'..='\u{cf}' | '\u{ec}'..='\u{ef}' => 'i',
-        '\u{d1}' | '\u{f1}' => 'n',
-        '\u{d2}'..='\u{d6}' | '\u{f2}'..='\u{f6}' => 'o',
-        '\u{d9}'..='\u{dc}' | '\u{f9}'..='\u{fc}' => 'u',
+        // Other decompositions, such as those of `≠` and Hangul, would lose more than an accent.
+        c if c.is_alphabetic() && c.nfd().skip(1).all(is_invisible) => c.nfd().next().unwrap_or(c),
         c => c,
     }
 }
@@ -147,5 +144,7 @@ mod tests {
         assert_eq!(told, expected);
         let ids = |text: &str| vocabulary.framed(&vocabulary.tokens(text));
         assert_eq!(ids("\u{feff}wa\u{ad}sh fo\u{200b}rk cafe\u{301}"), ids("wash fork cafe"));
+        assert_eq!(ids("Wąšh főřk"), ids("wash fork"));
+        assert_eq!(['≠', '한'].map(plain), ['≠', '한']);
     }
 }
