@@ -2,7 +2,7 @@
 
 # The quick tier of the tests.
 test:
-    cargo test --workspace
+    cargo test --workspace --no-default-features --features extras --test '*'
 
 # The long tier.
 long:

@@ -32,6 +32,7 @@ const CRATES: &[&str] = &[
     "domains",
     "tests/testbed",
     "deploy/team",
+    "deploy/measures",
     "deploy/experiments",
     "deploy/report",
     "deploy/lamma",
@@ -142,9 +143,9 @@ fn compiled_libraries(command: &[&str]) -> BTreeSet<String> {
 #[test]
 fn the_tests_turn_on_no_feature_that_the_command_lacks() {
     let command = compiled_libraries(&["build", "--no-default-features", "--bin", "lamma"]);
-    let tests = compiled_libraries(&["test", "--workspace"]);
+    let tests =
+        compiled_libraries(&["test", "--workspace", "--no-default-features", "-F", "extras", "--test", "*"]);
     assert!(command.len() > 100, "{command:?}");
-    // Zenoh turns on its `env-filter`, whose regular expressions take longer to compile than this one library again.
-    let twice = Vec::from_iter(command.difference(&tests).filter(|it| !it.contains("#tracing-subscriber@")));
+    let twice = Vec::from_iter(command.difference(&tests));
     assert!(twice.is_empty(), "add the tests' features to tests/workspace-hack/Cargo.toml: {twice:#?}");
 }

@@ -1,5 +1,7 @@
 //! How a chat-completions service is addressed: URL, credentials, proxy and trusted certificates.
 
+use std::sync::Arc;
+
 use ureq::config::ConfigBuilder;
 use ureq::tls::{PemItem, RootCerts, TlsConfig, parse_pem};
 use ureq::typestate::AgentScope;
@@ -39,7 +41,9 @@ pub fn config(url: &str) -> ConfigBuilder<AgentScope> {
         |item| if let PemItem::Certificate(certificate) = item { Some(certificate) } else { None };
     let own: Vec<_> = parse_pem(&pem).map_while(Result::ok).filter_map(certificate).collect();
     let roots = if own.is_empty() { RootCerts::WebPki } else { RootCerts::new_with_certs(&own) };
-    let tls = TlsConfig::builder().root_certs(roots).build();
+    #[expect(deprecated, reason = "Zenoh and MQTT use ring too, and aws-lc would add a second, long C build")]
+    let ring = Arc::new(rustls::crypto::ring::default_provider());
+    let tls = TlsConfig::builder().root_certs(roots).unversioned_rustls_crypto_provider(ring).build();
     let proxy = http_proxy::for_url(url, &|name| std::env::var(name).ok());
     ureq::Agent::config_builder().http_status_as_error(false).max_redirects(0).tls_config(tls).proxy(proxy)
 }

@@ -5,11 +5,16 @@ use clap::{Parser, Subcommand};
 #[cfg(not(feature = "zenoh"))]
 use lamma_team::Transport;
 
+#[cfg(feature = "experiments")]
 mod bench;
 mod choice;
+mod experiment;
 mod export;
+#[cfg(feature = "experiments")]
 mod fault;
 mod host;
+#[cfg(feature = "experiments")]
+mod list;
 mod look;
 mod mcp;
 mod member;
@@ -18,16 +23,21 @@ mod permissions;
 mod plan;
 mod report;
 mod run;
+#[cfg(feature = "experiments")]
 mod scale;
 mod standing;
+#[cfg(feature = "experiments")]
 mod study;
 mod team;
 mod tidy;
 mod values;
 
+#[cfg(feature = "experiments")]
 pub use bench::*;
 pub use choice::{CombinerArg, Format};
+pub use experiment::ExperimentCommand;
 pub use export::*;
+#[cfg(feature = "experiments")]
 pub use fault::{CampaignArgs, FaultArgs, FaultCommand, RankArgs, ReplayArgs, SimArgs, SuiteArgs};
 pub use host::*;
 pub use look::*;
@@ -36,8 +46,10 @@ pub use member::*;
 pub use plan::*;
 pub use report::ReportArgs;
 pub use run::*;
+#[cfg(feature = "experiments")]
 pub use scale::*;
 pub use standing::*;
+#[cfg(feature = "experiments")]
 pub use study::StudyArgs;
 
 /// Plan and execute tasks with teams of robots, and recover when robots fail.
@@ -75,16 +87,8 @@ pub enum Command {
     Plan(PlanArgs),
     /// Validate a plan. Exits with 0 if it is valid; otherwise prints the failing step and exits with 1.
     Validate(ValidateArgs),
-    /// Compare methods on randomly generated cases, with statistics and figures.
-    Study(StudyArgs),
-    /// Run a suite of tasks and print a table of metrics.
-    Bench(BenchArgs),
-    /// Compare benchmark results, with paired significance tests.
-    Compare(CompareArgs),
-    /// Inject faults into a task. By default, each robot is killed before each of its steps, one kill per run.
-    Fault(Box<FaultArgs>),
-    /// Measure how time, memory and latency grow with team size.
-    Scale(ScaleArgs),
+    #[command(flatten)]
+    Experiment(ExperimentCommand),
     /// Write a self-contained HTML report of a run or an experiment.
     Report(ReportArgs),
     /// Remove the files that crashed runs have left behind.
@@ -128,12 +132,6 @@ pub enum Command {
     Coordinator(CoordinatorArgs),
     /// Run the simulator process. `lamma run` does this for you; use --bus zenoh to start it manually.
     Simulator(ChildArgs),
-    /// A process of `lamma scale`.
-    #[command(hide = true)]
-    Rally(RallyArgs),
-    /// A process of `lamma study`.
-    #[command(hide = true)]
-    StudyWorker,
 }
 
 impl Command {
@@ -145,7 +143,7 @@ impl Command {
                 | Command::Coordinator(_)
                 | Command::Simulator(_)
                 | Command::Bridge(_)
-                | Command::Rally(_)
+                | Command::Experiment(ExperimentCommand::Rally(_))
         )
     }
 
@@ -169,14 +167,8 @@ impl Command {
                 args.common.bus == Transport::Zenoh
             }
             Command::Up(args) => args.run.common.bus == Transport::Zenoh,
-            Command::Bench(args) => args.common.bus == Transport::Zenoh,
-            Command::Fault(args) => match &args.what {
-                None => args.common.bus == Transport::Zenoh,
-                Some(FaultCommand::Suite(args)) => args.bus == Transport::Zenoh,
-                Some(_) => false,
-            },
-            Command::Scale(args) => args.bus == Transport::Zenoh,
-            Command::Rally(args) => args.child.bus == Transport::Zenoh,
+            #[cfg(feature = "experiments")]
+            Command::Experiment(command) => command.is_over_a_network(),
             Command::Robot(child) | Command::Simulator(child) => child.bus == Transport::Zenoh,
             Command::Coordinator(args) => args.child.bus == Transport::Zenoh,
             _ => false,
@@ -278,16 +270,5 @@ mod tests {
         assert_eq!(lm(&["--lm-url", "http://127.0.0.1:1/v1"]), "openai");
         assert_eq!(lm(&["--lm-model", "tiny"]), "openai");
         assert_eq!(lm(&["--lm-model", "tiny", "--lm", "replay:x"]), "replay:x");
-    }
-
-    #[test]
-    fn lists_are_taken_as_people_write_them() {
-        use super::choice::List;
-        for text in ["2,8", "2, 8", " 2 ;8,", ",2,,8"] {
-            assert_eq!(text.parse(), Ok(List(vec![2, 8])), "{text}");
-        }
-        for text in ["", " , ", "2,x", "2 8"] {
-            assert!(text.parse::<List<u16>>().is_err(), "{text}");
-        }
     }
 }

@@ -3,17 +3,17 @@
 
 /// Replaces the standard macro, which panics if the log is on a full disk.
 macro_rules! eprintln {
-    ($($word:tt)*) => { lamma_experiments::log_line(format_args!($($word)*)) };
+    ($($word:tt)*) => { lamma_team::stderr::log_line(format_args!($($word)*)) };
 }
 
 mod cli;
 mod commands;
 mod console;
 mod doctor;
+#[cfg(not(all(feature = "extras", feature = "zenoh")))]
+mod features;
 mod heap;
 mod help;
-#[cfg(not(feature = "zenoh"))]
-mod network;
 mod out;
 mod programs;
 mod request;
@@ -33,7 +33,7 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
-use cli::{Cli, Command, FaultCommand, Format};
+use cli::{Cli, Command, Format};
 
 /// The environment variable with which benchmarks switch off stages of planning, and checks of a chat model's answers.
 /// A team's processes inherit it.
@@ -72,7 +72,7 @@ pub fn main() -> ExitCode {
 fn dispatch(command: Command) -> Result<u8, Failure> {
     #[cfg(not(feature = "zenoh"))]
     if command.is_over_a_network() {
-        return Err(network::unavailable());
+        return Err(features::missing("zenoh"));
     }
     #[cfg(feature = "zenoh")]
     if command.uses_tls() {
@@ -83,16 +83,16 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         Command::Solve(args) => commands::run::run(&args.run, true),
         Command::Up(args) => commands::up::up(args),
         Command::Client(command) => commands::client::client(command),
+        #[cfg(feature = "mcp")]
         Command::Mcp(args) => commands::mcp::mcp(&args),
+        #[cfg(not(feature = "mcp"))]
+        Command::Mcp(_) => Err(features::missing("mcp")),
         Command::Plan(args) => commands::plan::plan(&args),
         Command::Validate(args) => commands::validate::validate(&args),
-        Command::Study(args) => commands::study::study(&args),
-        Command::StudyWorker => lamma_experiments::serve_order(request::campaign::resolve),
-        Command::Bench(args) => commands::bench::bench(&args),
-        Command::Compare(args) => commands::compare::compare(&args),
-        Command::Fault(args) => commands::fault::fault(&args),
-        Command::Scale(args) => commands::scale::scale(&args),
-        Command::Rally(args) => lamma_experiments::scale::member::member(&args.process()),
+        #[cfg(feature = "experiments")]
+        Command::Experiment(command) => experiment(command),
+        #[cfg(not(feature = "experiments"))]
+        Command::Experiment(_) => Err(features::missing("experiments")),
         Command::Report(args) => commands::report::report(&args),
         Command::Clean(args) => commands::clean::clean(&args),
         Command::Doctor(args) => commands::doctor::doctor(&args),
@@ -115,10 +115,25 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         #[cfg(feature = "zenoh")]
         Command::Router(args) => commands::router::router(&args),
         #[cfg(not(feature = "zenoh"))]
-        Command::Host(_) | Command::Bridge(_) | Command::Router(_) => Err(network::unavailable()),
+        Command::Host(_) | Command::Bridge(_) | Command::Router(_) => Err(features::missing("zenoh")),
         Command::Robot(args) => programs::robot::main(&args),
         Command::Coordinator(args) => programs::coordinator::main(&args),
         Command::Simulator(args) => programs::simulator::main(&args),
+    }
+}
+
+#[cfg(feature = "experiments")]
+fn experiment(command: cli::ExperimentCommand) -> Result<u8, Failure> {
+    use cli::ExperimentCommand;
+
+    match command {
+        ExperimentCommand::Study(args) => commands::study::study(&args),
+        ExperimentCommand::StudyWorker => lamma_experiments::serve_order(request::campaign::resolve),
+        ExperimentCommand::Bench(args) => commands::bench::bench(&args),
+        ExperimentCommand::Compare(args) => commands::compare::compare(&args),
+        ExperimentCommand::Fault(args) => commands::fault::fault(&args),
+        ExperimentCommand::Scale(args) => commands::scale::scale(&args),
+        ExperimentCommand::Rally(args) => lamma_experiments::scale::member::member(&args.process()),
     }
 }
 
@@ -128,21 +143,11 @@ fn format_of(command: &Command) -> Format {
         Command::Up(args) => args.run.common.format,
         Command::Client(command) => command.client().format,
         Command::Host(args) => args.format,
-        Command::Compare(args) => args.format,
         Command::Clean(args) => args.format,
         Command::Doctor(args) => args.format,
         Command::Coordinator(args) => args.format,
-        Command::Bench(args) => args.common.format,
-        Command::Fault(args) => match &args.what {
-            None => args.common.format,
-            Some(FaultCommand::Run(args)) => args.format,
-            Some(FaultCommand::Rank(args)) => args.format,
-            Some(FaultCommand::Replay(args)) => args.format,
-            Some(FaultCommand::Suite(args)) => args.format,
-            Some(FaultCommand::Sim(args)) => args.format,
-        },
-        Command::Scale(args) => args.format,
-        Command::Study(args) => args.format,
+        #[cfg(feature = "experiments")]
+        Command::Experiment(command) => command.format(),
         Command::Plan(args) => args.format,
         Command::Validate(args) => args.format,
         Command::List(args) => args.format,

@@ -5,7 +5,6 @@ use std::io::{IsTerminal, Write};
 use std::os::fd::AsFd;
 
 use console::{Alignment, measure_text_width, pad_str};
-use lamma_experiments::table::Table;
 use textwrap::{Options, WordSeparator, WordSplitter};
 
 /// The width of a line where there is no terminal.
@@ -24,7 +23,8 @@ pub fn say_fitted(text: &str) {
 }
 
 /// A table for standard output. On a terminal, it is fitted to the width.
-pub fn table_text(table: &Table) -> String {
+#[cfg(feature = "experiments")]
+pub fn table_text(table: &lamma_experiments::table::Table) -> String {
     terminal_columns().map_or_else(|| table.text(), |width| table.text_within(width))
 }
 

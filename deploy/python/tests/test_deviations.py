@@ -247,7 +247,7 @@ class Fairness(Experimenting):
     def test_the_transport_benchmark_counts_the_router(self):
         before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
         done = lamma("scale", "--agents=4", "--rounds=500", "--bus=zenoh", "--out=out", "--format=json")
-        if done.returncode and "does not include Zenoh" in done.stderr:
+        if done.returncode and "--features zenoh" in done.stderr:
             self.skipTest("this build does not include Zenoh")
         by_kernel = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
         self.assertGreater(json.loads(done.stdout)["levels"][0]["cpu_s"], 0.85 * by_kernel)

@@ -178,11 +178,11 @@ fn heard_as(keys: &Keys, node: Node, agents: u16) -> Vec<String> {
 mod tests {
     use std::path::PathBuf;
 
+    use lamma_bus::zenoh::library::{self as zenoh, Wait};
     use lamma_bus::zenoh::{Endpoint, Identity, Join, Router};
     use lamma_bus::{Bus, Received};
     use lamma_protocol::message::{Act, Request};
     use lamma_protocol::{AgentId, Envelope, Epoch, Message, Revision, StepIndex, codec};
-    use zenoh::Wait;
 
     use super::*;
 

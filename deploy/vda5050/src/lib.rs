@@ -4,7 +4,11 @@
 //! `machine` is a state machine for one vehicle that does no I/O, and `mqtt` connects it to a broker. Both know nodes,
 //! edges and actions, and nothing of PDDL. See `docs/vehicles.md`.
 
+#![cfg_attr(not(feature = "mqtt"), allow(dead_code, reason = "only the state machine reads some fields"))]
+
+#[cfg(feature = "mqtt")]
 mod machine;
+#[cfg(feature = "mqtt")]
 mod message;
 mod mqtt;
 mod report;

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_world::{
-    Deliveries, Disconnected, Map, Place, WorldError, domain_files, parse_map, printable, read_map_text,
-    write_new,
+    DEFAULT_ROBOTS, Deliveries, Disconnected, Map, Place, WorldError, domain_files, parse_map, printable,
+    read_map_text, write_new,
 };
 
 use crate::error::{LayoutError, Result};
 use crate::exclusion::Exclusion;
 use crate::formats;
-use crate::placement::{DEFAULT_ROBOTS, Placement, Request};
+use crate::placement::{Placement, Request};
 use crate::site::Site;
 use crate::stations::Stations;
 use crate::summary::{NOTHING_TO_CONTROL, summary};

@@ -20,4 +20,3 @@ mod text;
 mod write;
 
 pub use import::{Imported, Options, import};
-pub use placement::DEFAULT_ROBOTS;

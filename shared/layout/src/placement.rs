@@ -2,15 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use lamma_world::{Generator, MAX_JOBS, MAX_ROBOTS, largest_component, reachable};
+use lamma_world::{DEFAULT_ROBOTS, Generator, MAX_JOBS, MAX_ROBOTS, largest_component, reachable};
 
 use crate::error::{LayoutError, Result};
 use crate::exclusion::Exclusion;
 use crate::site::{Load, Service, Site, Vehicle};
 use crate::stations::Stations;
 
-/// The robots of a new world without `--robots`.
-pub const DEFAULT_ROBOTS: usize = 4;
 /// A small site without vehicles in its file gets fewer: one robot for so many places.
 const PLACES_PER_ROBOT: usize = 5;
 /// Where lanes depend on the load, each hub and each origin of totes costs a search of the map.

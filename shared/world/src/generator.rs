@@ -8,6 +8,8 @@ use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 use crate::error::WorldError;
 
+/// The robots of a new world without `--robots`.
+pub const DEFAULT_ROBOTS: usize = 4;
 /// In a generated problem.
 pub const MAX_ROBOTS: usize = 10_000;
 /// In a generated problem.

@@ -2,14 +2,14 @@
 //! to the `ResultLog`. A piece that is logged already is skipped, so an interrupted experiment resumes. A piece that
 //! the host has disturbed is done again, and is never logged as a result.
 
-use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use lamma_planning::mission::result::Deviation;
 use lamma_team::error::Failure;
+use lamma_team::stderr::progress_style;
 use lamma_team::team::supervise::Interrupts;
 use lamma_team::text::plain;
 use rustix::termios::tcgetwinsize;
@@ -237,17 +237,6 @@ impl Progress {
             }
         }
     }
-}
-
-/// The progress bar of all commands, with `details` after its count. The bar takes the room that they leave.
-pub fn progress_style(details: &str) -> ProgressStyle {
-    let style = ProgressStyle::with_template(&format!("{{wide_bar}} {{pos}}/{{len}} {details}"));
-    style.unwrap_or_else(|_| ProgressStyle::default_bar())
-}
-
-/// Writes a line to standard error. A log on a full disk loses it.
-pub fn log_line(line: std::fmt::Arguments<'_>) {
-    let _ = writeln!(std::io::stderr(), "{line}");
 }
 
 /// A duration in the largest unit that suits it.

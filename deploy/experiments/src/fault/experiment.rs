@@ -11,6 +11,7 @@ use std::sync::Mutex;
 
 use lamma_domains::seed::Seed;
 use lamma_machine::machine::Recovery;
+use lamma_measures::response::Response;
 use lamma_planning::mission::result::Deviation;
 use lamma_protocol::counted;
 use lamma_team::error::Failure;
@@ -26,7 +27,6 @@ use lamma_team::{Transport, exit};
 
 use super::identity::case_of;
 use super::judge::{Judged, Outlook, Tried};
-use super::response::Response;
 use super::trial::{NoTwin, Trial, Twin, clean};
 use super::verdict::Verdict;
 use crate::engine::deviations::RunRecord;

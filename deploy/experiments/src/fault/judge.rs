@@ -6,6 +6,9 @@
 
 use std::path::Path;
 
+use lamma_measures::monitor::scored;
+use lamma_measures::response::Response;
+use lamma_measures::run::absent_at_end;
 use lamma_planning::mission::result::{Deviation, OutcomeKind};
 use lamma_protocol::is_channel;
 use lamma_team::error::Failure;
@@ -17,10 +20,7 @@ use lamma_team::job_totals::JobTotals;
 use lamma_team::run::world::World;
 use serde::{Deserialize, Serialize};
 
-use super::measures::absent_at_end;
-use super::monitor::scored;
 use super::proof::{Answer, Remaining, with_on_request};
-use super::response::Response;
 use super::trial::{Trial, Twin};
 use super::verdict::Verdict;
 use crate::engine::deviations::RunRecord;

@@ -7,25 +7,16 @@
 
 pub mod campaign;
 pub mod compare;
-mod constraints;
 pub mod experiment;
 pub mod frozen;
 pub(crate) mod identity;
 pub mod judge;
-pub(crate) mod measures;
-mod monitor;
 pub(crate) mod observation;
 pub mod output;
-mod overlap;
 mod pictures;
 mod proof;
 mod ranking;
 mod reading;
-mod replay;
-pub(crate) mod response;
-mod running;
-mod service;
-mod single_run;
 pub mod stored;
 mod suite_3;
 pub mod summary;
@@ -34,7 +25,6 @@ pub mod verdict;
 
 pub use campaign::portable::{INPUTS, store, task_name};
 pub use ranking::{Contest, Method, Ranking, check_python, write_examples};
-pub use single_run::SingleRunMeasures;
 pub use suite_3::{DEADLINE_3, FrozenCase, OPTIONS_3};
 
 pub(crate) use ranking::write_package;

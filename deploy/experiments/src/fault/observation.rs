@@ -5,6 +5,9 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use lamma_measures::constraints::TOLERANCE;
+use lamma_measures::response::{Response, step_ends};
+use lamma_measures::run::RunMeasures;
 use lamma_planning::mission::result::{Deviation, DeviationCode, JobState, OutcomeKind};
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::Transport;
@@ -15,12 +18,8 @@ use lamma_team::fault::{Onset, Outage};
 use lamma_team::run::spec::RunSpec;
 use serde::{Deserialize, Serialize};
 
-use super::constraints::TOLERANCE;
 use super::judge::Outlook;
-use super::measures::RunMeasures;
 use super::reading::own_reading;
-use super::response::{Response, step_ends};
-use super::service::EndedRun;
 use super::trial::{Trial, Twin};
 use super::verdict::Verdict;
 use crate::engine::deviations::RunRecord;
@@ -128,7 +127,7 @@ impl Observation {
             deviations,
             reading: own_reading(spec, &trial.mission),
             stages: Some(stages(&trial.story.lines)),
-            measures: Some(RunMeasures::of(&EndedRun::of(&trial, &account), is_completed, folder)?),
+            measures: Some(RunMeasures::of(&trial.ended(&account), is_completed, folder)?),
         })
     }
 

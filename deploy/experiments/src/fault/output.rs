@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 
+use lamma_measures::response::Response;
 use lamma_team::error::Failure;
 use serde_json::{Value, json};
 
 use super::compare::{Contender, paired};
 use super::experiment::{Experiment, Run, Workspace, folder_of};
 use super::pictures;
-use super::response::Response;
 use super::stored;
 use super::summary::{self, Row};
 use super::verdict::Verdict;

@@ -5,6 +5,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use lamma_measures::constraints::{Deadline, Obligations, TOLERANCE};
+use lamma_measures::monitor::milestones;
+use lamma_measures::running::Snapshot;
 use lamma_pddl::ast::{
     Action, Atom, Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
@@ -23,9 +26,6 @@ use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
-use super::constraints::{Deadline, Obligations, TOLERANCE};
-use super::monitor::milestones;
-use super::running::Snapshot;
 use crate::result_log::write_file;
 
 // No limit is a time, so that a verdict does not depend on the host's load.

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::Recovery;
+use lamma_measures::response::{Detector, Response};
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::is_drawn;
 use lamma_team::inject::Times;
@@ -13,7 +14,6 @@ use serde::Serialize;
 
 use super::experiment::{Experiment, Run};
 use super::judge::Score;
-use super::response::{Detector, Response};
 use super::verdict::Verdict;
 use crate::statistics::{Mean, Rate, quantile};
 use crate::table::Table;

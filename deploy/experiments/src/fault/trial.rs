@@ -5,14 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use lamma_machine::household::decompose::score_goal;
-use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::multi_agent::TeamTask;
+use lamma_measures::constraints::{Deadline, Watch};
+use lamma_measures::mission::{mission, optional_facts};
+use lamma_measures::monitor::{Monitor, Part, atoms};
+use lamma_measures::replay::{Replay, time_of};
+use lamma_measures::response::{Faults, Response};
+use lamma_measures::service::EndedRun;
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::Snapshot;
 use lamma_planning::mission::result::{Deviation, DeviationCode, OutcomeKind, RunResult};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::message::Act;
 use lamma_protocol::record::{Entry, Line};
+use lamma_team::account::RunAccount;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
@@ -21,18 +26,13 @@ use lamma_team::inject::evidence::{Evidence, gather};
 use lamma_team::job_totals::JobTotals;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::run::world::{World, WorldSource};
+use lamma_team::run::world::World;
 use lamma_team::text::plain;
 use lamma_team::watch::Silent;
 use lamma_team::{Transport, exit};
-use lamma_world::parse_goal;
 use serde::{Deserialize, Serialize};
 
-use super::constraints::{Deadline, Watch};
-use super::monitor::{Monitor, Part, atoms};
 use super::proof::Situation;
-use super::replay::Replay;
-use super::response::{Faults, Response};
 use crate::engine::deviations::{ATTEMPTS, RunRecord};
 use crate::engine::launch::{Cost, Measured, measured, result_of};
 use crate::engine::method::{Repeatable, figures_of};
@@ -151,6 +151,11 @@ impl RunRecord for Trial {
 }
 
 impl Trial {
+    pub(super) fn ended<'a>(&'a self, account: &'a RunAccount) -> EndedRun<'a> {
+        let Trial { spec, world, result, mission, audit, .. } = self;
+        EndedRun { spec, world, result, account, mission, parts: &audit.parts, optional: &audit.optional }
+    }
+
     /// What other runs need to know of this one, to be judged against it.
     pub(crate) fn as_twin(&self) -> Twin {
         let story = &self.story;
@@ -234,49 +239,6 @@ impl Trial {
     }
 }
 
-/// What a run is judged by: what the coordinator understood, with the task's own final goal where it has one.
-pub(super) fn mission(
-    spec: &RunSpec,
-    world: &World,
-    understood: Option<MissionSpec>,
-) -> Result<MissionSpec, Failure> {
-    let given = if let World::Team(task) = world { &task.goal } else { &Condition::TRUE };
-    let mut mission = understood.unwrap_or_else(|| MissionSpec::of_goal(given));
-    if !spec.method.divide {
-        mission = mission.undivided();
-    }
-    if let (WorldSource::Household(household), World::Household(setup)) = (&spec.source, world)
-        && let Some(entries) = &household.score
-    {
-        mission.goal = score_goal(setup, entries).map_err(Failure::bad_input)?;
-    }
-    if let (Some(goal), World::Household(setup)) = (&spec.options.judged_by, world) {
-        mission.goal = MissionSpec::of_goal(&parse_goal(goal, &setup.domain, &setup.objects)?).goal;
-    }
-    Ok(mission)
-}
-
-/// The task, if its goal is the run's: a fact for each job, required or not, and none for a final place.
-pub(super) fn given_task<'w>(spec: &RunSpec, world: &'w World) -> Option<&'w TeamTask> {
-    match (&spec.source, world) {
-        (WorldSource::Pddl(_), World::Team(task)) if task.goal != Condition::TRUE => Some(task),
-        _ => None,
-    }
-}
-
-/// The facts of the run's goal that its mission is not judged by.
-pub(super) fn optional_facts<'w>(
-    spec: &RunSpec,
-    world: &'w World,
-    mission: &MissionSpec,
-) -> Vec<&'w Condition> {
-    let mut facts = given_task(spec, world).map(|task| task.goal.conjuncts()).unwrap_or_default();
-    let items = mission.goal.groups.iter().flat_map(|group| &group.items);
-    let required = BTreeSet::from_iter(items.map(|item| item.condition.to_string()));
-    facts.retain(|fact| !required.contains(&fact.to_string()));
-    facts
-}
-
 fn audit(
     spec: &RunSpec,
     world: &World,
@@ -349,16 +311,6 @@ fn follow(
         }
     }
     Ok(())
-}
-
-/// The logical time at which a step or an event changes the state.
-pub(super) fn time_of(entry: &Entry) -> Option<f64> {
-    match entry {
-        Entry::Applied(step) => Some(step.end),
-        Entry::Begun { step, .. } => Some(step.start),
-        Entry::Happened { time, .. } => *time,
-        _ => None,
-    }
 }
 
 /// The index of the first line of the simulator that follows all faults.

@@ -151,7 +151,7 @@ pub const USUAL: [Quantity; 10] = [
     ),
 ];
 
-/// The fields of [`RunMeasures`](crate::fault::measures::RunMeasures).
+/// The fields of [`RunMeasures`](lamma_measures::run::RunMeasures).
 pub const FURTHER: [Quantity; 13] = [
     COST,
     share("goal_share", "share of goals reached"),

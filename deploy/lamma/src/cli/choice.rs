@@ -1,8 +1,5 @@
 //! Values that options choose among.
 
-use std::fmt::Display;
-use std::str::FromStr;
-
 use clap::ValueEnum;
 
 /// Who combines the robots' plans.
@@ -21,28 +18,6 @@ pub enum Format {
     Text,
     /// One JSON object on standard output.
     Json,
-}
-
-/// Values as people list them: `2,8`, `2, 8`, `2; 8,`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct List<T>(pub Vec<T>);
-
-impl<T: FromStr<Err: Display>> FromStr for List<T> {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let parts = text.split([',', ';']).map(str::trim).filter(|part| !part.is_empty());
-        let values = parts.map(|part| part.parse().map_err(|error| format!("`{part}`: {error}")));
-        match values.collect::<Result<Vec<T>, String>>()? {
-            none if none.is_empty() => Err("the list is empty".into()),
-            some => Ok(List(some)),
-        }
-    }
-}
-
-/// A positive logical time.
-pub fn logical_time(text: &str) -> Result<f64, String> {
-    seconds(text).map_err(|_| "expected a positive time, in the same unit as the makespan".into())
 }
 
 /// A positive number of seconds.

@@ -10,11 +10,11 @@ use lamma_experiments::bench::method::MethodKind;
 use lamma_team::Transport;
 use lamma_team::run::world::Privacy;
 
-use super::choice::{Format, logical_time, seconds};
+use super::choice::{Format, seconds};
 use super::run::CommonArgs;
 use super::values;
 
-// See [`Command::Fault`](super::Command::Fault).
+// See `ExperimentCommand::Fault`.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub struct FaultArgs {
@@ -250,4 +250,9 @@ pub struct SuiteArgs {
     /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
+}
+
+/// A positive logical time.
+fn logical_time(text: &str) -> Result<f64, String> {
+    seconds(text).map_err(|_| "expected a positive time, in the same unit as the makespan".into())
 }

@@ -8,7 +8,8 @@ use lamma_experiments::scale::member::{RallyProcess, RallyRole};
 use lamma_team::Transport;
 use lamma_world::Shipped;
 
-use super::choice::{Format, List, seconds};
+use super::choice::{Format, seconds};
+use super::list::List;
 use super::member::ChildArgs;
 use super::values;
 

@@ -5,7 +5,9 @@ use std::ffi::OsStr;
 use clap::builder::{PossibleValue, PossibleValuesParser, StringValueParser, TypedValueParser};
 use clap::error::ErrorKind;
 use clap::{Arg, Command};
+#[cfg(feature = "experiments")]
 use lamma_experiments::bench::method::MethodKind;
+#[cfg(feature = "experiments")]
 use lamma_experiments::scale::member::RallyRole;
 use lamma_lm::has_secret;
 use lamma_report::export::ExportTo;
@@ -72,6 +74,7 @@ pub fn export() -> impl TypedValueParser<Value = ExportTo> {
     ])
 }
 
+#[cfg(feature = "experiments")]
 pub fn method() -> impl TypedValueParser<Value = MethodKind> {
     one_of(&[
         (
@@ -89,6 +92,7 @@ pub fn method() -> impl TypedValueParser<Value = MethodKind> {
     ])
 }
 
+#[cfg(feature = "experiments")]
 pub fn role() -> impl TypedValueParser<Value = RallyRole> {
     one_of(&[
         ("coordinator", RallyRole::Coordinator, "The coordinator"),

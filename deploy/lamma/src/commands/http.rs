@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lamma_http::{AccessFile, check_port, check_tls};
+use lamma_http::{AccessFile, Server, check_port, check_tls};
 use lamma_team::error::Failure;
 use lamma_team::standing::{HttpSettings, TeamDir, TlsFiles, http_settings, keep_http_settings};
 
@@ -67,4 +67,19 @@ impl HttpChange {
 /// The URL of a team that is up, if it serves HTTP.
 pub fn url(team: &TeamDir) -> Result<Option<String>, Failure> {
     Ok(http_settings(team)?.and_then(|_| AccessFile::of(team).url()))
+}
+
+/// Serves a team's interface, if it has one.
+pub fn start(team: &TeamDir) -> Result<Option<Server>, Failure> {
+    let server = Server::start(team)?;
+    if let Some(advice) = where_to_connect(team)? {
+        eprintln!("{advice}");
+    }
+    Ok(server)
+}
+
+pub fn where_to_connect(team: &TeamDir) -> Result<Option<String>, Failure> {
+    let access = AccessFile::of(team);
+    Ok(url(team)?
+        .map(|url| format!("serving HTTP at {url} (access tokens are in {})", access.path().display())))
 }

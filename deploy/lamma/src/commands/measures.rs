@@ -1,6 +1,6 @@
 //! Adds its measures and its account to the result of a run that has ended.
 
-use lamma_experiments::fault::SingleRunMeasures;
+use lamma_measures::SingleRunMeasures;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_protocol::timing::Rounding;
 use lamma_team::account::RunAccount;

@@ -2,12 +2,11 @@
 
 use std::path::Path;
 
-use lamma_layout::{DEFAULT_ROBOTS, Options, import};
 use lamma_protocol::{counted, shell_word};
 use lamma_site::{Generated, generate};
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_world::{Disconnected, Shipped};
+use lamma_world::{DEFAULT_ROBOTS, Shipped};
 
 use crate::cli::{Example, NewArgs};
 use crate::out::say;
@@ -38,19 +37,13 @@ fn world(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
     if let Some(file) = &args.site {
         return Ok(describe(&generate(file, folder)?));
     }
-    let Some(file) = &args.map else { return example(args, folder) };
-    let options = Options {
-        robots: args.robots,
-        jobs: args.goals,
-        seed: args.seed,
-        robot_size: args.robot_size,
-        fleets: args.fleet.clone(),
-        is_controlled: args.controlled,
-        disconnected: if args.largest_part { Disconnected::KeepLargestPart } else { Disconnected::Refuse },
-    };
-    let imported = import(file, folder, &options)?;
-    imported.summary.iter().for_each(say);
-    Ok(format!("a world with {} places and {} lanes", imported.places, imported.lanes))
+    match &args.map {
+        #[cfg(feature = "layouts")]
+        Some(file) => super::layout::world_on_map(args, file, folder),
+        #[cfg(not(feature = "layouts"))]
+        Some(_) => Err(crate::features::missing("layouts")),
+        None => example(args, folder),
+    }
 }
 
 fn example(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
@@ -106,7 +99,7 @@ fn prompts(folder: &Path) -> Result<u8, Failure> {
 
 #[cfg(not(feature = "zenoh"))]
 fn identities(_: &NewArgs) -> Result<u8, Failure> {
-    Err(crate::network::unavailable())
+    Err(crate::features::missing("zenoh"))
 }
 
 /// The identities of a team on several hosts.

@@ -1,28 +1,25 @@
-//! `lamma report`: writes a run, or a folder of runs, as one HTML file. With `--live` it serves a page that follows a
-//! run.
+//! `lamma report`: writes a run, or a folder of runs, as one HTML file.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
 
-use lamma_report::LiveReport;
 use lamma_report::look::find;
 use lamma_report::report::{check_extension, newest, write};
 use lamma_team::error::Failure;
+use lamma_team::exit;
 use lamma_team::run::output::OutputFile;
-use lamma_team::{exit, record};
 
 use crate::cli::ReportArgs;
 use crate::out::say;
 
-/// `--live` may be started together with its run, and waits this long for the event log.
-const STARTUP: Duration = Duration::from_secs(3);
-
 /// Writes the report and says where it is.
 pub fn report(args: &ReportArgs) -> Result<u8, Failure> {
     if args.live {
-        return live(args);
+        #[cfg(feature = "http")]
+        return super::live::live(args, open);
+        #[cfg(not(feature = "http"))]
+        return Err(crate::features::missing("http"));
     }
     let given = args.run.run.as_deref();
     let folder = given.is_none().then(newest).flatten().map_or_else(|| find::folder(given), Ok)?;
@@ -48,26 +45,6 @@ fn page_of_study(folder: &Path, out: Option<&Path>) -> Result<Option<PathBuf>, F
     let html = std::fs::read(&page).map_err(|e| Failure::unreadable(&page, &e))?;
     OutputFile::at(out).write(&html)?;
     Ok(Some(out.into()))
-}
-
-fn live(args: &ReportArgs) -> Result<u8, Failure> {
-    let given = args.run.run.as_deref();
-    let find = || find::going_on(given).or_else(|_| find::folder(given));
-    let started = Instant::now();
-    while !find().is_ok_and(|folder| folder.join(record::FILE).is_file()) && started.elapsed() < STARTUP {
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    let folder = find()?;
-    let server = LiveReport::bind(&folder, args.port.unwrap_or(0))?;
-    say(server.url());
-    eprintln!("following {}; press Ctrl-C to stop (the team keeps running)", folder.display());
-    if args.open {
-        match server.write_link() {
-            Ok(link) => open(link.as_os_str()),
-            Err(failure) => eprintln!("note: open the URL yourself: {failure}"),
-        }
-    }
-    server.serve().map(|()| exit::SUCCESS)
 }
 
 /// Opens the file in the desktop's browser. Without a desktop it only prints a note.

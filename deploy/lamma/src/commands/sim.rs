@@ -7,10 +7,10 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use indicatif::ProgressBar;
-use lamma_experiments::progress_style;
 use lamma_protocol::counted;
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::stderr::progress_style;
 use lamma_team::team::supervise::Interrupts;
 use lamma_testbed::scenario::Scenario;
 use lamma_testbed::schedules::{Summary, run_all, scenario_of};

@@ -16,7 +16,7 @@ pub fn study(args: &StudyArgs) -> Result<u8, Failure> {
     let design = Design::read(&args.file, args.out.as_deref(), &run_options())?;
     #[cfg(not(feature = "zenoh"))]
     if design.buses().contains(&lamma_team::Transport::Zenoh) {
-        return Err(crate::network::unavailable());
+        return Err(crate::features::missing("zenoh"));
     }
     for warning in &design.warnings {
         eprintln!("warning: {}: {warning}", args.file.display());

@@ -4,7 +4,6 @@
 mod choice;
 mod options;
 
-use lamma_http::{AccessFile, Server};
 use lamma_machine::machine::Recovery;
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -69,7 +68,7 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
             "starting the team in {}; press Ctrl-C or run `lamma down` to stop it",
             team.path().display()
         );
-        return supervise(&team, || start_http(&team)).map(|()| exit::SUCCESS);
+        return supervise(&team, || http::start(&team)).map(|()| exit::SUCCESS);
     }
     let how = if team.is_up() {
         "is already up"
@@ -80,32 +79,20 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
     };
     let status = start(&team, &std::env::current_exe().map_err(Failure::fault)?)?;
     let open = status.missions.iter().filter(|mission| !mission.state.is_final()).count();
-    let url = http::url(&team)?;
     match common.format {
         Format::Json => say(json!({
-            "run_dir": team.path(), "socket": team.socket(), "resumed": resumed, "robots": status.robots, "url": url,
+            "run_dir": team.path(), "socket": team.socket(), "resumed": resumed, "robots": status.robots,
+            "url": http::url(&team)?,
         })),
         Format::Text => {
             say(format_args!("the team {how} (robots: {}, open missions: {open})", status.robots.len()));
             say(format_args!("run folder {}", team.path().display()));
-            if let Some(url) = url {
-                say(where_to_connect(&team, &url));
+            if let Some(advice) = http::where_to_connect(&team)? {
+                say(advice);
             }
         }
     }
     Ok(exit::SUCCESS)
-}
-
-fn start_http(team: &TeamDir) -> Result<Option<Server>, Failure> {
-    let server = Server::start(team)?;
-    if let Some(url) = http::url(team)? {
-        eprintln!("{}", where_to_connect(team, &url));
-    }
-    Ok(server)
-}
-
-fn where_to_connect(team: &TeamDir, url: &str) -> String {
-    format!("serving HTTP at {url} (access tokens are in {})", AccessFile::of(team).path().display())
 }
 
 /// The team that the arguments describe, if they name a world. Mistakes in that world are warned of.

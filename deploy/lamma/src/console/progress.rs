@@ -3,11 +3,11 @@
 use std::io::IsTerminal;
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish};
-use lamma_experiments::progress_style;
 use lamma_protocol::message::{Event, EventKind};
 use lamma_team::run::labels::WrittenNames;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
+use lamma_team::stderr::progress_style;
 use lamma_team::watch::Watcher;
 
 use super::watch::lines;

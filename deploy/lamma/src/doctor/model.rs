@@ -73,6 +73,7 @@ fn readings(options: &Options, patience: Duration) -> Check {
 
 /// Before a suite: says what is wrong with the endpoint, at no cost of tokens. The suite goes on, since a server may still be
 /// loading, or answer without having a list.
+#[cfg(feature = "experiments")]
 pub fn warn(base_url: Option<String>, model: Option<String>) {
     if let (Check { found, cure: Some(cure), .. }, _) = listed(&options_for(base_url, model)) {
         eprintln!("warning: {found}; {cure} (run `lamma doctor --lm URL` for details)");

@@ -17,7 +17,7 @@ use lamma_team::run::spec::RunSpec;
 
 use super::bench;
 use super::run::{check_lm, experiment_of};
-use crate::cli::{BenchArgs, Cli, Command, FaultArgs};
+use crate::cli::{BenchArgs, Cli, Command, ExperimentCommand, FaultArgs};
 
 /// The options of `lamma bench` that a run in a scene may have too.
 pub const METHOD_OPTIONS: [&str; 2] = ["method", "without"];
@@ -56,7 +56,7 @@ pub fn program(campaign: &Campaign, arms: Vec<Vec<String>>) -> Result<Program, F
     let program = campaign.program(arms, resolve)?;
     #[cfg(not(feature = "zenoh"))]
     if program.plan.bus == Transport::Zenoh {
-        return Err(crate::network::unavailable());
+        return Err(crate::features::missing("zenoh"));
     }
     Ok(program)
 }
@@ -131,7 +131,9 @@ fn run_with_method(campaign: &Campaign, line: &[String]) -> Result<(RunSpec, Tra
         ));
     }
     let as_bench = [vec!["bench".into(), "--generated=1".into()], campaign.options.clone()].concat();
-    let (Command::Run(mut run), Command::Bench(bench)) = (parse(line)?, parse(&as_bench)?) else {
+    let (Command::Run(mut run), Command::Experiment(ExperimentCommand::Bench(bench))) =
+        (parse(line)?, parse(&as_bench)?)
+    else {
         return Err(Failure::fault("the arguments for `run` or `bench` were parsed as a different command"));
     };
     let configuration = configuration(&bench)?;
@@ -194,7 +196,9 @@ fn suite(campaign: &Campaign, tasks: &str) -> Result<Tasks, Failure> {
     line.extend(campaign.goals_given.then(|| "--goals-given".into()));
     line.extend(campaign.only.iter().flat_map(|only| ["--only".into(), only.clone()]));
     line.extend(campaign.options.clone());
-    let Command::Bench(args) = parse(&line)? else { return Err(Failure::fault("`bench` is `bench`")) };
+    let Command::Experiment(ExperimentCommand::Bench(args)) = parse(&line)? else {
+        return Err(Failure::fault("`bench` is `bench`"));
+    };
     check_lm(&args.common)?;
     subjects(&args)
 }

@@ -33,7 +33,7 @@ use crate::look::reader::Reader;
 
 /// A run as far as its event log has been read.
 pub struct Replay {
-    pub(crate) folder: PathBuf,
+    pub folder: PathBuf,
     log: LogReader,
     begin: Begin,
     pub(crate) run: Run,
@@ -62,7 +62,7 @@ impl Replay {
     }
 
     /// Reads what has been written since, and says whether a report shows any of it.
-    pub(crate) fn catch_up(&mut self) -> Result<bool, Failure> {
+    pub fn catch_up(&mut self) -> Result<bool, Failure> {
         // Starting afresh after a rotation forgets what the team has deleted, which bounds the memory.
         if self.log.is_replaced() {
             *self = Replay::open(&self.folder)?;
@@ -72,7 +72,7 @@ impl Replay {
         Ok(self.learn(lines.map_err(|e| Failure::unreadable(&self.folder, &e))?))
     }
 
-    pub(crate) fn is_running(&self) -> bool {
+    pub fn is_running(&self) -> bool {
         self.run.lifecycle.goes_on(&self.begin)
     }
 

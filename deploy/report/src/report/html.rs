@@ -39,7 +39,7 @@ const SCRIPT: &str = concat!(
 const CONTROLS: &str = include_str!("page/controls.js");
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Page {
+pub enum Page {
     Run,
     /// The page of `lamma report --live`, which may ask its server for data.
     LiveRun,
@@ -54,7 +54,7 @@ impl Page {
     }
 
     /// The page with this JSON as its data. Each `<` is escaped, so that a user's text cannot end the script element.
-    pub(crate) fn of_json(self, json: &str) -> String {
+    pub fn of_json(self, json: &str) -> String {
         let (id, title) = match self {
             Page::Run | Page::LiveRun | Page::ControlledRun => ("record", "Run report"),
             Page::Suite => ("suite", "Report of multiple runs"),

@@ -6,7 +6,6 @@ mod account;
 mod animation;
 mod data;
 mod html;
-pub(crate) mod live;
 mod modules;
 mod ranking;
 mod short;
@@ -19,11 +18,16 @@ use lamma_team::record;
 use lamma_team::run::output::OutputFile;
 
 use self::data::Data;
-use self::html::Page;
+pub use self::html::Page;
 use crate::replay::Replay;
 
 /// The file that a report is written to when nobody says otherwise, in the folder it is about.
 const FILE: &str = "report.html";
+
+/// The JSON from which a live page draws itself. The page asks for a later `version` than the one that it has.
+pub fn live_data(replay: &Replay, version: u64) -> Result<Vec<u8>, Failure> {
+    serde_json::to_vec(&Data::of(replay, Some(version))).map_err(Failure::fault)
+}
 
 /// The newest run or experiment below the current folder.
 pub fn newest() -> Option<PathBuf> {

@@ -1,41 +1,19 @@
 //! Credentials and certificates, which come from the environment and are never written anywhere.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use rumqttc::{MqttOptions, TlsConfiguration, Transport};
-use thiserror::Error;
 
 use super::broker::Broker;
+use super::error::{AUTHORITY, EnvironmentError, PASSWORD};
 
 const USERNAME: &str = "LAMMA_MQTT_USERNAME";
-const PASSWORD: &str = "LAMMA_MQTT_PASSWORD";
-const AUTHORITY: &str = "LAMMA_MQTT_CA";
 const CERTIFICATE: &str = "LAMMA_MQTT_CERT";
 const KEY: &str = "LAMMA_MQTT_KEY";
 
 const KEEP_ALIVE_S: u16 = 5;
 /// Factsheets with outlines are far larger than the client's default.
 const MOST_PACKET_BYTES: usize = 4 << 20;
-
-/// Variables that cannot be used.
-#[derive(Debug, Error)]
-pub enum EnvironmentError {
-    #[error("{0} is set, so {1} must be set too")]
-    Incomplete(&'static str, &'static str),
-    #[error("{0} is set, but the broker's URL does not use TLS: write mqtts://")]
-    WithoutTls(&'static str),
-    #[error(
-        "{PASSWORD} would be sent to {0} unencrypted: write mqtts://, or pass --insecure if you trust the network"
-    )]
-    Exposed(Broker),
-    #[error("{}: cannot read {}: {}", .0, .1.display(), .2)]
-    Unreadable(&'static str, PathBuf, std::io::Error),
-    #[error(
-        "the system's certificates cannot be used ({0}); specify the broker's certificate authority in \
-        {AUTHORITY}"
-    )]
-    SystemRoots(String),
-}
 
 /// All that is needed to connect to a broker. It has no `Debug`, so that it cannot reach a log.
 #[derive(Clone)]

@@ -27,6 +27,9 @@ use std::path::PathBuf;
 use lamma_protocol::Node;
 use thiserror::Error;
 
+/// For tests that play a peer which breaks the rules.
+#[doc(hidden)]
+pub use ::zenoh as library;
 pub use config::{Identity, Join, RunId, RunIdError};
 pub use endpoint::Endpoint;
 pub use router::Router;

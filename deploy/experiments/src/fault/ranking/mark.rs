@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use lamma_measures::constraints::TOLERANCE;
+use lamma_measures::monitor::Part;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planning::mission::result::{Deviation, OutcomeKind};
 use serde::{Deserialize, Serialize};
 
-use crate::fault::constraints::TOLERANCE;
-use crate::fault::monitor::Part;
 use crate::fault::trial::{Trial, Twin};
 
 /// See the module. Nothing in it depends on a wall clock.

@@ -1,12 +1,12 @@
 //! The statistics of `lamma fault rank`: the methods' mean scores, their order, and the paired tests between them. The
 //! input is a `Round` for each case, with the score (`Mark`) of each method's run.
 
+use lamma_measures::constraints::TOLERANCE;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::mark::Mark;
 use crate::engine::runs::{Measure, Run, RunTable};
-use crate::fault::constraints::TOLERANCE;
 use crate::statistics::paired::Paired;
 use crate::statistics::{Mean, Rate, holm};
 

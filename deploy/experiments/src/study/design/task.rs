@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use lamma_domains::nearest;
-use lamma_layout::DEFAULT_ROBOTS;
+use lamma_world::DEFAULT_ROBOTS;
 use serde::{Deserialize, Serialize};
 
 use super::file::{Entry, StudyFile, items, label};

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use lamma_domains::seed::Seed;
+use lamma_measures::response::Response;
 use lamma_planning::mission::result::Deviation;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -16,7 +17,6 @@ use crate::engine::deviations::{self, RunRecord};
 use crate::engine::runs::{Run, RunTable, SAME_GOAL};
 use crate::fault::identity::case_of;
 use crate::fault::observation::Observation;
-use crate::fault::response::Response;
 use crate::scale::Spread;
 use crate::study::design::{Design, Planned};
 use crate::study::host::Host;

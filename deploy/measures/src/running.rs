@@ -24,7 +24,7 @@ pub struct Snapshot {
 
 impl Snapshot {
     /// As if the running steps had ended at once. What is impossible from there is so without waiting for them, too.
-    pub(crate) fn without_waiting(&self) -> Snapshot {
+    pub fn without_waiting(&self) -> Snapshot {
         let mut state = self.state.clone();
         self.flipped.iter().for_each(|fact| flip(&mut state, fact));
         Snapshot { state, time: self.asked_at, asked_at: self.asked_at, flipped: Vec::new() }
@@ -81,7 +81,7 @@ impl Running {
     }
 
     /// Lets time pass in this state. An invariant may be false at an instant, but not over an interval.
-    pub(crate) fn reach(&mut self, state: &WorldState, time: f64) {
+    pub fn reach(&mut self, state: &WorldState, time: f64) {
         if time > self.now {
             self.now = time;
             for step in
@@ -93,7 +93,7 @@ impl Running {
         }
     }
 
-    pub(crate) fn begin(
+    pub fn begin(
         &mut self,
         state: &mut WorldState,
         act: &GroundAct,
@@ -131,7 +131,7 @@ impl Running {
     }
 
     /// Applies the end of a step; None if it has not begun before.
-    pub(crate) fn end(&mut self, state: &mut WorldState, recorded: &Applied) -> Option<Result<(), String>> {
+    pub fn end(&mut self, state: &mut WorldState, recorded: &Applied) -> Option<Result<(), String>> {
         if !self.steps.is_empty() {
             self.reach(state, recorded.end);
         }
@@ -148,7 +148,7 @@ impl Running {
     }
 
     /// A simulated step that fails uses up its duration.
-    pub(crate) fn reach_failure(&mut self, recorded: &Applied) {
+    pub fn reach_failure(&mut self, recorded: &Applied) {
         let is_it = |step: &Step| step.by == CarriedOut::Simulated && step.recorded.robot == recorded.robot;
         if self.steps.iter().any(is_it) {
             self.now = self.now.max(recorded.end);
@@ -156,7 +156,7 @@ impl Running {
     }
 
     /// An abort may take back only what the step's start has changed.
-    pub(crate) fn abort(&mut self, state: &mut WorldState, recorded: &Applied) -> Result<(), String> {
+    pub fn abort(&mut self, state: &mut WorldState, recorded: &Applied) -> Result<(), String> {
         let Applied { robot, action, change, .. } = recorded;
         let step = self
             .take(recorded)
@@ -171,7 +171,7 @@ impl Running {
     }
 
     /// Continuous change is taken from the record's samples.
-    pub(crate) fn sample(
+    pub fn sample(
         &mut self,
         state: &mut WorldState,
         time: f64,
@@ -186,7 +186,7 @@ impl Running {
         Ok(())
     }
 
-    pub(crate) fn next_literal(&mut self, state: &mut WorldState) -> Result<(), String> {
+    pub fn next_literal(&mut self, state: &mut WorldState) -> Result<(), String> {
         let literal = self.timed.literals().get(self.literals).cloned().ok_or("no timed literals remain")?;
         self.reach(state, literal.time);
         self.literals += 1;
@@ -197,7 +197,7 @@ impl Running {
     }
 
     /// What follows if no step begins any more: those of robots that are `gone` are aborted, and the others end if they can.
-    pub(crate) fn drained(&self, state: &WorldState, gone: &BTreeSet<String>) -> Snapshot {
+    pub fn drained(&self, state: &WorldState, gone: &BTreeSet<String>) -> Snapshot {
         let mut end =
             Snapshot { state: state.clone(), time: self.now, asked_at: self.now, flipped: Vec::new() };
         let needs_gone = |step: &&Step| {

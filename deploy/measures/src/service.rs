@@ -12,11 +12,11 @@ use lamma_team::inject::Arrivals;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
-use super::monitor::Part;
-use super::trial::{Trial, given_task};
+use crate::mission::given_task;
+use crate::monitor::Part;
 
 /// What the measures of a run are computed from.
-pub(super) struct EndedRun<'a> {
+pub struct EndedRun<'a> {
     pub spec: &'a RunSpec,
     pub world: &'a World,
     pub result: &'a RunResult,
@@ -26,15 +26,8 @@ pub(super) struct EndedRun<'a> {
     pub optional: &'a [Part],
 }
 
-impl<'a> EndedRun<'a> {
-    pub fn of(trial: &'a Trial, account: &'a RunAccount) -> Self {
-        let Trial { spec, world, result, mission, audit, .. } = trial;
-        EndedRun { spec, world, result, account, mission, parts: &audit.parts, optional: &audit.optional }
-    }
-}
-
 #[derive(Clone, Copy)]
-pub(super) struct ServiceTimes {
+pub struct ServiceTimes {
     pub mean: f64,
     pub longest: f64,
 }

@@ -14,14 +14,15 @@ use axum::http::{HeaderValue, StatusCode, Uri, header};
 use axum::middleware::{self, Next};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
-use lamma_http::{Clients, is_token, new_token, page_controls, serve_plain};
+use lamma_report::Replay;
+use lamma_report::report::{Page, live_data};
 use lamma_team::error::Failure;
 use lamma_team::standing::{TeamDir, replace_file_with_mode};
 use tokio::sync::watch;
 
-use super::data::Data;
-use super::html::Page;
-use crate::replay::Replay;
+use crate::access::{is_token, new_token};
+use crate::api::page_controls;
+use crate::connections::{Clients, serve_plain};
 
 const CLIENTS: Clients = Clients { most: 32, lifetime: Some(Duration::from_secs(10)) };
 const LINK: &str = "lamma-live.html";
@@ -89,7 +90,7 @@ impl LiveReport {
 }
 
 fn snapshot(replay: &Replay, version: u64) -> Result<Snapshot, Failure> {
-    let json = serde_json::to_vec(&Data::of(replay, Some(version))).map_err(Failure::fault)?;
+    let json = live_data(replay, version)?;
     Ok(Snapshot { version, json: json.into() })
 }
 

@@ -21,8 +21,8 @@ use lamma_team::run::equipment::recorded_act;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
-use super::overlap::{Overlaps, needed_facts};
-use super::running::{CarriedOut, Running, Snapshot, impose};
+use crate::overlap::{Overlaps, needed_facts};
+use crate::running::{CarriedOut, Running, Snapshot, impose};
 
 /// The world of a run, to be gone through again.
 pub struct Replay<'a> {
@@ -86,7 +86,7 @@ impl<'a> Replay<'a> {
     }
 
     /// The semantics that it follows.
-    pub(crate) fn interpreter(&self) -> &Interpreter {
+    pub fn interpreter(&self) -> &Interpreter {
         &self.interpreter
     }
 
@@ -115,7 +115,7 @@ impl<'a> Replay<'a> {
     }
 
     /// One line further. Errors name the invariant that is broken.
-    pub(crate) fn follow(&mut self, line: &Line) -> Result<(), String> {
+    pub fn follow(&mut self, line: &Line) -> Result<(), String> {
         if line.by != "simulator" {
             return Ok(());
         }
@@ -282,4 +282,14 @@ fn one_place(facts: &BTreeSet<GroundAtom>) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// The logical time at which a step or an event changes the state.
+pub fn time_of(entry: &Entry) -> Option<f64> {
+    match entry {
+        Entry::Applied(step) => Some(step.end),
+        Entry::Begun { step, .. } => Some(step.start),
+        Entry::Happened { time, .. } => *time,
+        _ => None,
+    }
 }

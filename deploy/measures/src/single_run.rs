@@ -19,13 +19,13 @@ use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use serde::Serialize;
 
-use super::measures::RunMeasures;
-use super::monitor::{Monitor, Part, atoms};
-use super::replay::Replay;
-use super::response::step_ends;
-use super::running::impose;
-use super::service::EndedRun;
-use super::trial::{mission, optional_facts, time_of};
+use crate::mission::{mission, optional_facts};
+use crate::monitor::{Monitor, Part, atoms};
+use crate::replay::{Replay, time_of};
+use crate::response::step_ends;
+use crate::run::RunMeasures;
+use crate::running::impose;
+use crate::service::EndedRun;
 
 /// The key `measures` of a run's JSON, as `docs/results.md` describes it.
 #[derive(Clone, Copy, Debug, Serialize)]

@@ -118,7 +118,7 @@ impl Watch {
     }
 
     /// The goals of all deadlines, the problem's too, that the run has missed if it ends here.
-    pub(crate) fn overdue(&self, interpreter: &Interpreter) -> Vec<Condition> {
+    pub fn overdue(&self, interpreter: &Interpreter) -> Vec<Condition> {
         let last = Snapshot { interpreter, state: &self.last, time: self.time };
         let breaches = self.monitors.violations().chain(self.monitors.unmet(last));
         let of_problem = breaches.filter_map(|breach| match breach.constraint {
@@ -129,7 +129,7 @@ impl Watch {
     }
 
     /// What is left once the last state has become this one, by the ends of running steps and by what lost robots release.
-    pub(crate) fn obligations(&self, interpreter: &Interpreter, state: &WorldState) -> Obligations {
+    pub fn obligations(&self, interpreter: &Interpreter, state: &WorldState) -> Obligations {
         let (mut monitors, now) = (self.monitors.clone(), Snapshot { interpreter, state, time: self.time });
         if !monitors.is_empty() {
             monitors.advance_excused(now, &difference(&self.last, state));
@@ -142,7 +142,7 @@ impl Watch {
     }
 
     /// A constraint of the problem that the run has not kept, if it ends here.
-    pub(crate) fn failure(&self, interpreter: &Interpreter) -> Option<String> {
+    pub fn failure(&self, interpreter: &Interpreter) -> Option<String> {
         let last = Snapshot { interpreter, state: &self.last, time: self.time };
         self.broken().or_else(|| self.monitors.unmet(last).first().map(Breach::to_string))
     }

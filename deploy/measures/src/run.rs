@@ -10,8 +10,8 @@ use lamma_team::job_totals::JobTotals;
 use lamma_team::run::model_usage::ModelUsage;
 use serde::{Deserialize, Serialize};
 
-use super::monitor::scored;
-use super::service::{EndedRun, ServiceTimes};
+use crate::monitor::scored;
+use crate::service::{EndedRun, ServiceTimes};
 
 /// Columns of `runs.csv`, as `docs/studies.md` describes them.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -20,10 +20,10 @@ pub struct RunMeasures {
     goal_share: f64,
     travel: Option<f64>,
     travel_max: Option<f64>,
-    pub(super) service_time: Option<f64>,
+    pub service_time: Option<f64>,
     /// Only a single run reports it.
     #[serde(default)]
-    pub(super) service_time_max: Option<f64>,
+    pub service_time_max: Option<f64>,
     replans: usize,
     robots_lost: usize,
     tokens: u64,
@@ -37,11 +37,11 @@ pub struct RunMeasures {
 
 impl RunMeasures {
     /// For a run whose logical times do not show what its faults have cost.
-    pub(crate) fn without_service_times(self) -> Self {
+    pub fn without_service_times(self) -> Self {
         RunMeasures { service_time: None, service_time_max: None, ..self }
     }
 
-    pub(super) fn of(run: &EndedRun<'_>, is_completed: bool, folder: &Path) -> Result<Self, Failure> {
+    pub fn of(run: &EndedRun<'_>, is_completed: bool, folder: &Path) -> Result<Self, Failure> {
         let (robots, parts) = (&run.account.robots, scored(run.parts, run.optional));
         let travel = Vec::from_iter(robots.iter().filter_map(|robot| robot.travel).map(Time::from_units));
         let reached = parts.iter().filter(|part| part.reached).count();
@@ -78,7 +78,7 @@ fn job_totals(run: &EndedRun<'_>) -> JobTotals {
 }
 
 /// The robots that an outage has left lost at the end of the run.
-pub(super) fn absent_at_end(lines: &[Line]) -> BTreeSet<&str> {
+pub fn absent_at_end(lines: &[Line]) -> BTreeSet<&str> {
     let mut absent = BTreeSet::new();
     for line in lines {
         match &line.entry {

@@ -61,7 +61,7 @@ pub struct Response {
 
 impl Response {
     /// The columns that tables of runs have for it.
-    pub(crate) fn fields(response: Option<Response>) -> [(&'static str, Value); 4] {
+    pub fn fields(response: Option<Response>) -> [(&'static str, Value); 4] {
         [
             ("outage_ms", json!(response.map(|response| response.outage))),
             ("recovery_ms", json!(response.and_then(|response| response.recovery))),

@@ -108,7 +108,7 @@ impl<'a> Monitor<'a> {
     }
 
     /// The same where only these facts have changed, and no goal reads a number or a derived fact.
-    pub(crate) fn observe_facts(
+    pub fn observe_facts(
         &mut self,
         interpreter: &Interpreter,
         state: &WorldState,
