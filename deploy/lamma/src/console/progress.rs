@@ -123,7 +123,7 @@ impl Watcher for Progress {
             EventKind::Phase | EventKind::Progress | EventKind::Step { .. } => true,
         };
         if is_shown && matches!(event.kind, EventKind::Note | EventKind::Fault) {
-            self.print(event, event.kind.clone(), self.names.sentence(&event.text));
+            self.print(event, event.kind, self.names.sentence(&event.text));
         } else if is_shown {
             self.bar = None;
             self.lines.event(event);
