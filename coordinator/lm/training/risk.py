@@ -1,4 +1,4 @@
-"""Fits the constants of `../src/household/built_in/risk.rs`: `python risk.py PATH/TO/score_household`."""
+"""Fits the constants of `../src/reading/risk.rs`: `python risk.py PATH/TO/score_household`."""
 
 import argparse
 import math

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::assumption::Note;
 use super::restrictions::{Ban, Restrictions};
-use crate::Risk;
+use super::risk::Risk;
 
 /// The longest instruction that is read without a chat model, in bytes.
 const LONGEST_INSTRUCTION: usize = 16 * 1024;

@@ -5,4 +5,5 @@ pub mod assumption;
 pub mod rejection;
 pub mod request;
 pub mod restrictions;
+pub(crate) mod risk;
 pub mod stand_in;

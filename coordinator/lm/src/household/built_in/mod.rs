@@ -32,7 +32,7 @@ pub(crate) mod nouns;
 pub(crate) mod parsed;
 mod pipeline;
 pub(crate) mod reading;
-pub(crate) mod risk;
+mod risk;
 pub(crate) mod robots;
 pub(crate) mod room;
 pub(crate) mod sentence;
@@ -65,7 +65,6 @@ use lamma_network::weights::Weights;
 use lexicon::Lexicon;
 use parsed::Constraints;
 use reading::Reading;
-use risk::Risk;
 use room::{Room, spaced};
 use states::Label;
 pub use text::squash;
@@ -202,7 +201,7 @@ impl Offline {
         let is_inferred = audit::is_inferred(&reading, &asked.text, &room);
         let provenance = Provenance {
             is_inferred,
-            risk: Risk::of(&reading, &asked.text, is_inferred, &room),
+            risk: risk::risk(&reading, &asked.text, is_inferred, &room),
             is_defined: reading.defined,
             is_parsed: reading.plain || reading.parsed,
             wording: Some(self.lexicon.reworded(&requests, &room).0.text),

@@ -1,63 +1,21 @@
-//! Estimates how likely a reading by the network is wrong. The network's own confidence misses most of its mistakes.
+//! Collects the signs that the network has misread an instruction.
 
 use super::coverage::is_covered;
 use super::nouns::nouns;
 use super::reading::Reading;
 use super::room::Room;
 use super::text::words;
+use crate::reading::risk::Risk;
 
-// A logistic regression. `training/risk.py` prints the bias, the weights and the threshold.
-const BIAS: f64 = -3.25;
-const WEIGHTS: [f64; 4] = [0.73, 1.85, 0.87, 0.57];
-
-/// From this probability of being wrong, a reading has to be confirmed.
-const DOUBTFUL: f64 = 0.18;
-
-/// Keeps the logarithm finite where the network is certain.
-const LEAST_SURPRISE: f64 = 0.01;
-
-/// The signs that the built-in model's network has misread an instruction.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Risk {
-    /// The negative logarithm of the probability that the network gives its reading.
-    surprise: f64,
-    /// An object of the room is named, and the reading has no use for it.
-    has_unused_name: bool,
-    /// The instruction names none of the goals.
-    is_inferred: bool,
-    words: usize,
-}
-
-impl Risk {
-    /// None for a reading that is not the network's.
-    pub(crate) fn of(reading: &Reading, text: &str, is_inferred: bool, room: &Room<'_>) -> Option<Self> {
-        if reading.plain || reading.parsed || reading.defined {
-            return None;
-        }
-        let mut has_unused_name = false;
-        for noun in nouns(text) {
-            has_unused_name |= !noun.candidates(room).is_empty() && !is_covered(&noun, reading, room);
-        }
-        let surprise = f64::from(-reading.sure).max(0.0);
-        Some(Self { surprise, has_unused_name, is_inferred, words: words(text).len().max(1) })
+/// None for a reading that is not the network's.
+pub fn risk(reading: &Reading, text: &str, is_inferred: bool, room: &Room<'_>) -> Option<Risk> {
+    if reading.plain || reading.parsed || reading.defined {
+        return None;
     }
-
-    /// The inputs of the regression, in the order of its weights.
-    pub fn features(&self) -> [f64; 4] {
-        [
-            (self.surprise + LEAST_SURPRISE).ln(),
-            f64::from(self.has_unused_name),
-            f64::from(self.is_inferred),
-            (self.words as f64).ln(),
-        ]
+    let mut has_unused_name = false;
+    for noun in nouns(text) {
+        has_unused_name |= !noun.candidates(room).is_empty() && !is_covered(&noun, reading, room);
     }
-
-    /// Whether the user should confirm the reading.
-    pub fn is_doubtful(&self) -> bool {
-        let mut score = BIAS;
-        for (weight, feature) in WEIGHTS.iter().zip(self.features()) {
-            score += weight * feature;
-        }
-        1.0 / (1.0 + (-score).exp()) >= DOUBTFUL
-    }
+    let surprise = f64::from(-reading.sure).max(0.0);
+    Some(Risk { surprise, has_unused_name, is_inferred, words: words(text).len().max(1) })
 }
