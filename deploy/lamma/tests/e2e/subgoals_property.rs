@@ -117,7 +117,9 @@ fn every_subgoal_in_the_household_holds_in_its_turn(tier: Tier) {
             0 => format!("Rinse the {food} and put it in the fridge"),
             1 => "Boil the potato".to_owned(),
             2 => format!("Rinse the {food}, then throw it away, then switch off the light"),
-            3 => format!("Put the {food} in the sink, then in the fridge. Turn the toaster on and off again"),
+            3 => format!(
+                "Put the {food} in the sink, then in the fridge. Turn the toaster on, then turn it off"
+            ),
             _ => "Heat some water in the pot".to_owned(),
         };
         // robot23 opens, robot24 switches, robot25 carries, and the others can do everything.

@@ -194,8 +194,7 @@ fn every_member_of_a_crew_works_and_a_deadline_is_met_or_missed() {
     let (partner, start) = (install["args"][0].as_str().unwrap(), install["start"].as_f64().unwrap());
     let mut browser = browser(&folder, "run");
     assert_eq!(roster_at(&mut browser, start + 5.0).matches(" install ").count(), 2);
-    let bars =
-        "[...document.querySelectorAll('.done')].filter(it => it.ariaLabel.includes(': install')).length";
+    let bars = "document.querySelectorAll('.done[aria-label*=\": install\"]').length";
     assert_eq!(browser.ask(bars), 4);
     assert_has(&browser.text("#deadlines .met"), &["polish beam1: due 2 min 30 s, done "]);
     assert_has(&browser.text("#jobs tbody tr"), &["2 min 30 s, met"]);
