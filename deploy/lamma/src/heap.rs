@@ -1,5 +1,5 @@
-//! The memory allocator: mimalloc in the coordinator, the simulator, the testbed, workers and their launcher, and the system's
-//! in every other process.
+//! The memory allocator: mimalloc in the coordinator, the simulator, the testbed, workers and their launcher, reports and
+//! exports, and the system's in every other process.
 //!
 //! mimalloc saves a busy team CPU time, but each process that uses it holds more memory, and a team may have thousands
 //! of robots' processes. A block must go back to the allocator that it came from, so the choice is made before the
@@ -60,6 +60,8 @@ fn is_busy_process(command_line: &[u8]) -> bool {
     let mut arguments = command_line.split(|byte| *byte == 0).skip(1);
     match arguments.next().unwrap_or_default() {
         b"coordinator" | b"simulator" => true,
+        // They read a whole event log, in many small blocks.
+        b"report" | b"export" => true,
         // The testbed runs both in this process.
         b"fault" => arguments.next() == Some(b"sim"),
         // The transport benchmark, whose role follows `--role`.
