@@ -7,7 +7,18 @@
 
 from ._allocator import Assignment, Job, Situation, serve_allocator
 from ._executor import Executor, Failed, Step, Unknown
-from ._run import Deviation, FaultResult, Handover, Interval, JobResult, PlanStep, Result, Strike, run, solve
+from ._run import (
+    Deviation,
+    FaultResult,
+    Handover,
+    Interval,
+    JobResult,
+    PlanStep,
+    Result,
+    Strike,
+    run,
+    solve,
+)
 from ._site import write_world
 from ._socket import LammaError
 from ._study import Study, study

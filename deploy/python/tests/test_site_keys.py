@@ -1,8 +1,8 @@
 """For each key of a site file: a small site whose makespan is calculated by hand."""
 
 import json
-import re
 import math
+import re
 from pathlib import Path
 
 import lamma

@@ -14,22 +14,22 @@ const LEAST_SURPRISE: f64 = 0.01;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Risk {
     /// The negative logarithm of the probability that the network gives its reading.
-    pub(crate) surprise: f64,
+    pub(crate) surprise: f32,
     /// An object of the room is named, and the reading has no use for it.
     pub(crate) has_unused_name: bool,
     /// The instruction names none of the goals.
     pub(crate) is_inferred: bool,
-    pub(crate) words: usize,
+    pub(crate) words: u32,
 }
 
 impl Risk {
     /// The inputs of the regression, in the order of its weights.
     pub fn features(&self) -> [f64; 4] {
         [
-            (self.surprise + LEAST_SURPRISE).ln(),
+            (f64::from(self.surprise) + LEAST_SURPRISE).ln(),
             f64::from(self.has_unused_name),
             f64::from(self.is_inferred),
-            (self.words as f64).ln(),
+            f64::from(self.words).ln(),
         ]
     }
 

@@ -16,6 +16,6 @@ pub fn risk(reading: &Reading, text: &str, is_inferred: bool, room: &Room<'_>) -
     for noun in nouns(text) {
         has_unused_name |= !noun.candidates(room).is_empty() && !is_covered(&noun, reading, room);
     }
-    let surprise = f64::from(-reading.sure).max(0.0);
-    Some(Risk { surprise, has_unused_name, is_inferred, words: words(text).len().max(1) })
+    let surprise = (-reading.sure).max(0.0);
+    Some(Risk { surprise, has_unused_name, is_inferred, words: words(text).len().max(1) as u32 })
 }
