@@ -32,7 +32,7 @@ pub enum ExperimentCommand {
     /// Compare methods on randomly generated cases, with statistics and figures.
     Study(StudyArgs),
     /// Run a suite of tasks and print a table of metrics.
-    Bench(BenchArgs),
+    Bench(Box<BenchArgs>),
     /// Compare benchmark results, with paired significance tests.
     Compare(CompareArgs),
     /// Inject faults into a task. By default, each robot is killed before each of its steps, one kill per run.
