@@ -166,7 +166,7 @@ impl Command {
             Command::Run(args) | Command::Solve(SolveArgs { run: args }) => {
                 args.common.bus == Transport::Zenoh
             }
-            Command::Up(args) => args.run.common.bus == Transport::Zenoh,
+            Command::Up(args) => args.run.common.bus == Transport::Zenoh || args.listen.is_some(),
             #[cfg(feature = "experiments")]
             Command::Experiment(command) => command.is_over_a_network(),
             Command::Robot(child) | Command::Simulator(child) => child.bus == Transport::Zenoh,

@@ -18,6 +18,7 @@ fn a_missing_feature_is_named() -> std::io::Result<()> {
         ("layouts", cfg!(feature = "layouts"), "new --world hall --map hall.yaml"),
         ("mcp", cfg!(feature = "mcp"), "mcp --world warehouse"),
         ("zenoh", cfg!(feature = "zenoh"), "run --world warehouse --bus zenoh"),
+        ("zenoh", cfg!(feature = "zenoh"), "up --world warehouse --listen tcp/127.0.0.1:0"),
     ] {
         if !is_built {
             let output = lamma(line)?;

@@ -36,15 +36,12 @@ pub struct UpArgs {
     #[arg(long)]
     pub foreground: bool,
     /// Assign robots to another host, as HOST=ROBOT+ROBOT, where `lamma host` starts them; may be repeated.
-    #[cfg(feature = "zenoh")]
     #[arg(long, value_name = "HOST=ROBOTS", requires = "listen")]
     pub away: Vec<String>,
     /// Endpoint to which the other hosts connect, such as tls/0.0.0.0:7447.
-    #[cfg(feature = "zenoh")]
     #[arg(long, value_name = "ENDPOINT")]
     pub listen: Option<String>,
     /// Folder of TLS certificates and keys from `lamma new --secure`, for a tls/ endpoint.
-    #[cfg(feature = "zenoh")]
     #[arg(long, value_name = "DIR", requires = "listen")]
     pub identity: Option<PathBuf>,
     /// Resume from damaged or truncated journals, using the records that remain. All robots start off duty.
