@@ -33,7 +33,8 @@ def check_intervals(name: str, intervals: list[Table], end: float, history: Hist
     if any(abs(one - other) > EXACT for one, other in zip(edges[::2], edges[1::2], strict=True)):
         yield f"has a gap or an overlap: {edges}"
     steps = [step for step in history.steps if name in step.crew]
-    changes = [time for it in (*steps, *history.outages) for time in (it.start, it.end) if time < end]
+    spans = [(step.start, step.end) for step in steps] + [(outage.start, outage.end) for outage in history.outages]
+    changes = [time for span in spans for time in span if time < end]
     for earlier, later in pairwise(sorted({*edges, *changes})):
         time = (earlier + later) / 2
         state = next((it["state"] for it in intervals if it["start"] <= time < it["end"]), None)
