@@ -41,6 +41,12 @@ class Grammar(InPark):
         verdicts = {sentence: self.verdict(sentence) for sentence in [*list(ROWS)[:8], *list(ROWS)[8::3]]}
         self.assertEqual({sentence: why for sentence, (name, why) in verdicts.items() if name != "right"}, {})
 
+    def test_together_is_not_dropped_and_getting_a_thing_is_not_its_job(self):
+        world = CHECK.generate(LAMMA, SITES / "shipyard.toml", Path.cwd())
+        for sentence in "Sparks and Rosie should weld the handrail together", "Sparks gets the handrail":
+            done = lamma("solve", sentence, "--world", world, "--bus=inproc", "--format=json")
+            self.assertEqual(json.loads(done.stdout)["outcome"], "needs_clarification", sentence)
+
     def test_a_question_offers_only_possible_work(self):
         done = lamma("solve", "Frobnicate the signpost", "--world", self.world, "--bus=inproc", "--format=json")
         result = json.loads(done.stdout)
