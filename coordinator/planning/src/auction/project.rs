@@ -55,7 +55,12 @@ pub(super) fn project<'a>(
     for job in &jobs {
         numbers.push(JobId(project.goals.len()));
         if !job.lot.holds(model, state) {
-            project.goals.push(analysis.goal_for(&job.lot, goals[job.source].eligible.clone())?);
+            let eligible = if job.is_for_helpers {
+                analysis.robots_of(&market.task.helpers(job.lot.subgoal))
+            } else {
+                goals[job.source].eligible.clone()
+            };
+            project.goals.push(analysis.goal_for(&job.lot, eligible)?);
             project.lots.push(lots[job.source]);
         }
     }
