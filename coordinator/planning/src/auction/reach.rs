@@ -1,4 +1,4 @@
-//! The public interface to `proof::relaxation`: a quick proof that a goal is unreachable, for teams too large to be
+//! The public interface to `proof::unreachable`: a quick proof that a goal is unreachable, for teams too large to be
 //! grounded. `lamma show` and the fault experiments use it.
 
 use std::collections::BTreeMap;
@@ -15,7 +15,7 @@ use crate::plan::focus::Focus;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
 use crate::proof::reason::{Failed, Obstacles};
-use crate::proof::relaxation::is_unreachable;
+use crate::proof::unreachable::are_unreachable;
 use crate::team::Team;
 
 /// Says which goals a team cannot reach from one state.
@@ -47,9 +47,10 @@ impl Reachability {
         groups.into_values().collect()
     }
 
-    /// True proves that no plan in which only these members act reaches the goal. False proves nothing.
-    pub fn is_unreachable(&self, goal: &Condition, acting: &[usize]) -> bool {
-        is_unreachable(&self.model, &self.focus, goal, acting)
+    /// Those of the goals that provably no plan reaches in which only these members act.
+    pub fn unreachable<'g>(&self, goals: &[&'g Condition], acting: &[usize]) -> Vec<&'g Condition> {
+        let verdicts = are_unreachable(&self.model, &self.focus, goals, acting);
+        goals.iter().zip(verdicts).filter_map(|(goal, is_refuted)| is_refuted.then_some(*goal)).collect()
     }
 
     /// Why these members never reach the goal, if a single cause is found.

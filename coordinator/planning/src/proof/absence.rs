@@ -12,7 +12,7 @@ use lamma_roles::Role;
 use lamma_structure::fillers;
 
 use super::minimal_subset::minimal_subset;
-use super::relaxation::has_relaxed_plan;
+use super::unreachable::has_relaxed_plan;
 use crate::plan::focus::Focus;
 use crate::plan::model::Model;
 use crate::plan::request::Request;

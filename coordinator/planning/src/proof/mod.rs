@@ -9,6 +9,7 @@ pub(crate) mod mutex;
 pub(crate) mod optimism;
 pub(crate) mod reason;
 pub(crate) mod refute;
-pub(crate) mod relaxation;
+mod relaxation;
 mod reversal;
 mod travel_bound;
+pub(crate) mod unreachable;

@@ -15,8 +15,8 @@ use super::bound::JointTask;
 use super::deadline::is_overdue;
 use super::mutex::conflict;
 use super::reason::{Failed, Obstacles, why_infeasible};
-use super::relaxation::is_unreachable;
 use super::reversal;
+use super::unreachable::are_unreachable;
 use crate::plan::focus::Focus;
 use crate::plan::jobs::{Division, table};
 use crate::plan::lots::{Lot, lots};
@@ -56,9 +56,9 @@ impl Proof {
     /// Whether it refutes the final goal of a request. This spares the further searches for a reason.
     pub(crate) fn refutes(self, request: &Request, cancel: &AtomicBool) -> bool {
         let holds = |prover: &Prover<'_>| {
-            let mut lots = prover.task.lasting().map(|lot| &prover.task.lots[lot]);
+            let lots = prover.lasting_lots();
             match self {
-                Proof::Relaxation => lots.any(|lot| prover.is_unreachable(lot)),
+                Proof::Relaxation => prover.are_unreachable(&lots).contains(&true),
                 Proof::Search => prover.search(&Lot::all(lots).goal).is_some(),
             }
         };
@@ -114,19 +114,30 @@ impl Prover<'_> {
     }
 
     fn refute_any_quickly(&self) -> Option<String> {
-        self.task.lasting().find_map(|lot| self.refute_quickly(&self.task.lots[lot]))
+        let lots = self.lasting_lots();
+        let verdicts = self.are_unreachable(&lots);
+        lots.into_iter().zip(verdicts).find_map(|(lot, is_unreachable)| {
+            self.overdue(lot).or_else(|| self.refute_relaxed(lot, is_unreachable))
+        })
     }
 
-    fn is_unreachable(&self, lot: &Lot) -> bool {
-        is_unreachable(self.task.model, self.focus, &lot.goal, &self.task.request.available)
+    fn lasting_lots(&self) -> Vec<&Lot> {
+        self.task.lasting().map(|lot| &self.task.lots[lot]).collect()
+    }
+
+    fn are_unreachable(&self, lots: &[&Lot]) -> Vec<bool> {
+        let goals = Vec::from_iter(lots.iter().map(|lot| &lot.goal));
+        are_unreachable(self.task.model, self.focus, &goals, &self.task.request.available)
     }
 
     /// Why the lot is unreachable, if the relaxation shows that it is.
     pub(crate) fn refute_quickly(&self, lot: &Lot) -> Option<String> {
-        if let Some(why) = self.overdue(lot) {
-            return Some(why);
-        }
-        let change = match self.is_unreachable(lot) {
+        self.overdue(lot).or_else(|| self.refute_relaxed(lot, self.are_unreachable(&[lot])[0]))
+    }
+
+    /// Why the lot is unreachable, given the relaxation's verdict on its goal.
+    fn refute_relaxed(&self, lot: &Lot, is_unreachable: bool) -> Option<String> {
+        let change = match is_unreachable {
             true => None,
             false => Some(reversal::impossible_change(self.task, self.focus, lot)?),
         };

@@ -1,4 +1,4 @@
-//! A quick proof that a goal is unreachable, for teams too large to be grounded.
+//! The relaxed tasks with which [`super::unreachable`] proves that goals are unreachable.
 //!
 //! The task is relaxed: deletes, changing numbers and time are ignored, and a negative condition counts as true unless
 //! it is static. Robots that look alike are merged into one, and so are objects that the goal has nothing to do with.
@@ -14,7 +14,7 @@ use lamma_bidding::schema::{conjuncts, effects, functions, named_objects, object
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Init, Signature, Term, TypedName};
 use lamma_pddl::durative::{DurativeAction, Moment};
-use lamma_planner::{GroundLimits, Literal, WorldState, ground, hmax_unit};
+use lamma_planner::{GroundLimits, Literal, Task, WorldState, ground};
 use lamma_structure::fillers;
 
 use crate::plan::focus::{Focus, problem};
@@ -26,84 +26,27 @@ const INSTANCES_WITH_MAP: usize = 200_000;
 
 /// What the relaxed task keeps. The variants are the first, second and third relaxation described above.
 #[derive(Clone, Copy, PartialEq)]
-enum Detail {
+pub(super) enum Detail {
     Goal,
     Map,
     Robots,
 }
 
-/// What the relaxed task starts from and has to reach.
+/// What a relaxed task starts from.
 #[derive(Clone, Copy)]
-struct Query<'a> {
-    start: &'a WorldState,
-    goal: &'a Condition,
+pub(super) struct Query<'a> {
+    pub model: &'a Model,
+    pub focus: &'a Focus,
+    pub start: &'a WorldState,
+    /// The members who act.
+    pub acting: &'a [usize],
     /// Effects with the predicate and the value of this literal also add its [`witness`].
-    watched: Option<&'a Literal>,
+    pub watched: Option<&'a Literal>,
 }
 
-/// True proves that no plan in which only the `acting` members act reaches the goal. False proves nothing.
-pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, acting: &[usize]) -> bool {
-    conjuncts(goal).iter().any(|c| stays(model, c, acting))
-        || is_unreachable_from(model, focus, &model.start, goal, acting)
-}
-
-/// True proves that no continuation from a state reaches the goal. Negative goals are mostly taken to be reachable.
-pub(crate) fn is_unreachable_from(
-    model: &Model,
-    focus: &Focus,
-    start: &WorldState,
-    goal: &Condition,
-    acting: &[usize],
-) -> bool {
-    is_refuted(model, focus, Query { start, goal, watched: None }, acting)
-}
-
-/// True proves that no step of the `acting` members ever has the literal as an effect, whether or not it holds now.
-pub(crate) fn is_no_effect(model: &Model, focus: &Focus, literal: &Literal, acting: &[usize]) -> bool {
-    let args = literal.atom.args.iter().cloned().map(Term::Constant).collect();
-    let goal = &Condition::Atom(Atom { predicate: witness(&literal.atom.predicate), args });
-    is_refuted(model, focus, Query { start: &model.start, goal, watched: Some(literal) }, acting)
-}
-
-/// Whether the relaxed task has a plan; `None` if it is too large to tell.
-pub(super) fn has_relaxed_plan(
-    model: &Model,
-    focus: &Focus,
-    start: &WorldState,
-    goal: &Condition,
-    acting: &[usize],
-) -> Option<bool> {
-    verdict(model, focus, Query { start, goal, watched: None }, acting).map(|is_refuted| !is_refuted)
-}
-
-fn is_refuted(model: &Model, focus: &Focus, query: Query<'_>, acting: &[usize]) -> bool {
-    verdict(model, focus, query, acting) == Some(true)
-}
-
-/// Whether a relaxation refutes the query; `None` if one that might is too large.
-fn verdict(model: &Model, focus: &Focus, query: Query<'_>, acting: &[usize]) -> Option<bool> {
-    let has_no_plan = |detail| has_no_relaxed_plan(model, focus, query, acting, detail);
-    // The most detailed relaxation proves all that the other two do, so its verdict is final.
-    if model.has_closures
-        && let Some(verdict) = has_no_plan(Detail::Robots)
-    {
-        return Some(verdict);
-    }
-    match has_no_plan(Detail::Goal) {
-        Some(true) => Some(true),
-        _ if model.has_absent || model.has_closures => has_no_plan(Detail::Map),
-        verdict => verdict,
-    }
-}
-
-/// `None` if the relaxed task is too large.
-fn has_no_relaxed_plan(
-    model: &Model,
-    focus: &Focus,
-    Query { start, goal, watched }: Query<'_>,
-    acting: &[usize],
-    detail: Detail,
-) -> Option<bool> {
+/// The relaxed task of reaching the goal, or `None` if it is too large.
+pub(super) fn relaxed_task(query: Query<'_>, goal: &Condition, detail: Detail) -> Option<Task> {
+    let Query { model, focus, start, acting, watched } = query;
     let (mut domain, skills) = model.team.joint(acting);
     let is_complemented = |predicate: &&Signature| {
         detail != Detail::Goal
@@ -185,12 +128,8 @@ fn has_no_relaxed_plan(
         atom.args.iter_mut().for_each(|arg| *arg = merged.get(arg).unwrap_or(arg).clone());
     }
     let instances = if detail == Detail::Goal { INSTANCES } else { INSTANCES_WITH_MAP };
-    let task = ground(
-        &domain,
-        &problem,
-        &GroundLimits { instances, ..model.time_limit.for_grounding(&AtomicBool::new(false)) },
-    );
-    task.ok().map(|task| hmax_unit(&task).is_none())
+    let cancel = AtomicBool::new(false);
+    ground(&domain, &problem, &GroundLimits { instances, ..model.time_limit.for_grounding(&cancel) }).ok()
 }
 
 /// The static predicates none of whose objects are merged, so that their negations can be kept. Without that, a plain move
@@ -211,21 +150,8 @@ fn complement(predicate: &Name) -> Name {
 }
 
 /// The name of the predicate that records the watched effects on `predicate`.
-fn witness(predicate: &Name) -> Name {
+pub(super) fn witness(predicate: &Name) -> Name {
     Name::new(format!("effect on {predicate}"))
-}
-
-/// Whether the condition asks that a fact ceases to hold which nothing deletes.
-fn stays(model: &Model, condition: &Condition, acting: &[usize]) -> bool {
-    let Condition::Not(inner) = condition else { return false };
-    let Condition::Atom(atom) = &**inner else { return false };
-    let args = atom.args.iter().map(|(Term::Constant(name) | Term::Variable(name))| name.clone());
-    let fact = GroundAtom::new(atom.predicate.clone(), args);
-    let mut all =
-        acting.iter().flat_map(|&member| model.skills(member)).flat_map(|action| effects(&action.effect));
-    (model.start.facts.contains(&fact) || model.statics.facts.contains(&fact))
-        && model.timing.literals.iter().all(|literal| literal.atom != fact)
-        && !all.any(|effect| matches!(effect, Effect::Delete(deleted) if deleted.predicate == atom.predicate))
 }
 
 /// All that a durative action does at one of its ends.

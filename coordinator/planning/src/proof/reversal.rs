@@ -9,7 +9,7 @@ use lamma_bidding::schema::effects;
 use lamma_pddl::ast::{Action, Effect};
 use lamma_planner::{GroundCondition, Literal};
 
-use super::relaxation::is_no_effect;
+use super::unreachable::is_no_effect;
 use crate::plan::focus::Focus;
 use crate::plan::lots::Lot;
 use crate::plan::task::DecomposedTask;

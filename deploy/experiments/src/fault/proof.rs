@@ -101,7 +101,7 @@ impl Survivors {
     fn cannot_reach(&self, goal: &Condition, from: &Snapshot) -> bool {
         let Survivors { team, timing, members, bans, .. } = self;
         let relaxed = Reachability::new(team.clone(), timing, from.state.clone(), members, bans);
-        relaxed.is_ok_and(|relaxed| relaxed.is_unreachable(goal, members))
+        relaxed.is_ok_and(|relaxed| !relaxed.unreachable(&[goal], members).is_empty())
     }
 }
 

@@ -72,8 +72,8 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     let reach =
         Reachability::new(team.clone(), &world.timing, state, &all, &[]).map_err(Failure::bad_input)?;
     let goals = conjuncts(&wanted);
-    let (nobody, open): (Vec<&Condition>, Vec<_>) =
-        goals.iter().partition(|goal| reach.is_unreachable(goal, &all));
+    let nobody = reach.unreachable(&goals, &all);
+    let open = Vec::from_iter(goals.iter().copied().filter(|goal| !nobody.contains(goal)));
     let classes = reach.classes();
     let group = |members: &Vec<usize>| {
         let first = &team.members[members[0]];
@@ -83,12 +83,12 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
             Effect::Assign(_, term, _) => Some(term.function.to_string()),
             _ => None,
         });
-        let beyond = open.iter().filter(|goal| classes.len() > 1 && reach.is_unreachable(goal, members));
+        let beyond = || if classes.len() > 1 { reach.unreachable(&open, members) } else { Vec::new() };
         Group {
             names: members.iter().map(|&member| team.members[member].name.to_string()).collect(),
             actions: own().map(|a| own_name(a.name.as_str(), first.name.as_str()).into()).collect(),
             achieves: changed.collect(),
-            needs_others_for: (classes.len() * open.len() <= MOST_CHECKS).then(|| texts(beyond)),
+            needs_others_for: (classes.len() * open.len() <= MOST_CHECKS).then(|| texts(beyond())),
         }
     };
     let groups: Vec<Group> = classes.iter().map(group).collect();

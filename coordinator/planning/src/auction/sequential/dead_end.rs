@@ -11,7 +11,7 @@ use crate::auction::bidding::barred::Bar;
 use crate::auction::bidding::market::Market;
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
-use crate::proof::relaxation::{is_unreachable, is_unreachable_from};
+use crate::proof::unreachable::{is_unreachable, is_unreachable_from};
 
 impl Market<'_> {
     /// The bar on the step after which the lot is unreachable, if other robots may be able to do that step's work.

@@ -17,7 +17,7 @@ use crate::plan::milestone::needs_milestone;
 use crate::plan::request::{LeftOut, Scope};
 use crate::plan::stages::PlanningStage;
 use crate::plan::trace::Trace;
-use crate::proof::relaxation::is_unreachable;
+use crate::proof::unreachable::is_unreachable;
 
 /// Lots that are assigned together: the table of estimates grows with the square.
 const MOST_AT_ONCE: usize = 1_000;

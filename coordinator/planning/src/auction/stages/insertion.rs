@@ -32,7 +32,7 @@ use crate::plan::round_trips::without_round_trips;
 use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
-use crate::proof::relaxation::is_unreachable;
+use crate::proof::unreachable::are_unreachable;
 
 /// How many robots search side by side. They share the effort.
 const SEARCHERS: usize = 2;
@@ -112,8 +112,9 @@ impl Insertion {
 
 fn has_unreachable_goal(market: &Market<'_>) -> bool {
     let Market { task, model, focus, request, .. } = market;
+    let goals = Vec::from_iter(task.wanted().map(|lot| &task.lots[lot].goal));
     task.optional_goals().is_empty()
-        && task.wanted().any(|lot| is_unreachable(model, focus, &task.lots[lot].goal, &request.available))
+        && are_unreachable(model, focus, &goals, &request.available).contains(&true)
 }
 
 /// The remaining steps of the last plan with their old spacing in time, and the checked plan that they make. `None` if
