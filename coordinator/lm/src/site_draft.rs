@@ -15,8 +15,15 @@ use crate::world::words::words;
 /// The comment on a line with a number that the description does not give.
 pub const INVENTED: &str = "# invented";
 
-/// A number of the description may have been converted from minutes, hours or kilometres, or from a rate.
-const CONVERSIONS: [f64; 6] = [1.0, 60.0, 3600.0, 1000.0, 1.0 / 3.6, 1.0 / 60.0];
+/// Units, and the factors that turn them into the file's: as an amount, and as the denominator of a speed.
+const CONVERSIONS: [(&str, &[f64]); 4] = [
+    ("min mins minute minutes", &[60.0, 1.0 / 60.0]),
+    ("h hr hrs hour hours", &[3600.0, 1.0 / 3.6]),
+    ("kmh kph", &[1.0 / 3.6]),
+    ("km kilometre kilometres kilometer kilometers t ton tons tonne tonnes", &[1000.0]),
+];
+/// How many words after a number may belong to its unit, as in "5 or 6 km per hour".
+const UNIT_WORDS: usize = 5;
 
 const TASK: &str = r#"Turn a description of a site into a site file in TOML. Answer with JSON: {"site": TEXT OF THE FILE, "left_out": [RULE, …]}
 
@@ -75,7 +82,7 @@ impl SiteRequest<'_> {
         let table =
             DeTable::parse(&answer.site).map_err(|error| format!("the site is not valid TOML: {error}"))?;
         let mut offsets = Vec::new();
-        let said = Vec::from_iter(words(self.description).iter().filter_map(|word| word.value()));
+        let said = numbers_in(self.description);
         for (key, value) in table.get_ref() {
             // A text in the place of a table is the name of a CSV file.
             if !matches!(value.get_ref(), DeValue::Table(_) | DeValue::Array(_)) {
@@ -106,6 +113,21 @@ impl SiteRequest<'_> {
     }
 }
 
+/// The numbers of a description, without their signs. One with a unit also counts as converted.
+fn numbers_in(description: &str) -> Vec<f64> {
+    let (words, mut numbers) = (words(description), Vec::new());
+    for (at, word) in words.iter().enumerate() {
+        let Some(number) = word.value().map(f64::abs) else { continue };
+        numbers.push(number);
+        for (units, factors) in CONVERSIONS {
+            if words[at + 1..].iter().take(UNIT_WORDS).any(|word| word.is(units)) {
+                numbers.extend(factors.iter().map(|factor| number * factor));
+            }
+        }
+    }
+    numbers
+}
+
 /// Adds the offsets of the numbers that follow from none that was said. A model does not mark all that it makes up.
 fn find_unsaid(value: &toml::Spanned<DeValue<'_>>, said: &[f64], offsets: &mut Vec<usize>) {
     let number: Option<f64> = match value.get_ref() {
@@ -119,9 +141,6 @@ fn find_unsaid(value: &toml::Spanned<DeValue<'_>>, said: &[f64], offsets: &mut V
         }
         _ => None,
     };
-    let follows = |number: f64| {
-        let mut converted = said.iter().flat_map(|said| CONVERSIONS.map(|factor| said.abs() * factor));
-        number == 0.0 || converted.any(|it| (it - number.abs()).abs() <= 0.01 * it)
-    };
+    let follows = |number: f64| number == 0.0 || said.iter().any(|it| (it - number.abs()).abs() <= 0.01 * it);
     offsets.extend(number.filter(|&it| !follows(it)).map(|_| value.span().start));
 }
