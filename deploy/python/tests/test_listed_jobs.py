@@ -47,6 +47,28 @@ class Grammar(InPark):
             done = lamma("solve", sentence, "--world", world, "--bus=inproc", "--format=json")
             self.assertEqual(json.loads(done.stdout)["outcome"], "needs_clarification", sentence)
 
+    def test_a_named_robot_that_can_do_none_of_the_shared_work_leads_to_a_question(self):
+        def solved(sentence):
+            return json.loads(lamma("solve", sentence, "--world", self.world, "--bus=inproc", "--format=json").stdout)
+
+        for sentence in "Have fern and mule paint the bench", "Have fern and bo erect the mast":
+            self.assertIn("fern cannot do that", solved(sentence).get("reason") or "", sentence)
+        self.assertEqual(solved("Have fern and mule paint the bench and water the lawn1")["outcome"], "success")
+
+    def test_others_prepare_for_a_named_robot_while_it_fetches_its_tool(self):
+        done = lamma("solve", "Have ada polish the mast", "--world", self.world, "--bus=inproc")
+        self.assertRegex(done.stdout, r"\n  ada .*polish\(mast1, plot\) \[84.7, 109.7\]")
+        self.assertNotIn("scheduler", done.stdout + done.stderr)
+
+    def test_show_says_which_jobs_each_kind_cannot_do_alone(self):
+        goals = "(and (painted bench1) (watered lawn1) (polished mast1) (can-paint fern) (mopped cafe-floor))"
+        shown = json.loads(lamma("show", "--world", self.world, "--goal", goals, "--format=json").stdout)
+        self.assertEqual(shown["unreachable"], ["(can-paint fern)"])
+        self.assertEqual(
+            {group["names"][0]: [goal[1:4] for goal in group["needs_others_for"]] for group in shown["robots"]},
+            {"fern": ["pai", "pol"], "mule": ["wat", "pol", "mop"], "ada": ["pai", "wat", "pol", "mop"]},
+        )
+
     def test_a_question_offers_only_possible_work(self):
         done = lamma("solve", "Frobnicate the signpost", "--world", self.world, "--bus=inproc", "--format=json")
         result = json.loads(done.stdout)
@@ -122,6 +144,7 @@ class Describe(WithService):
     SITE = """[places]
 dock = [0, 0]
 hall = [40, 0]
+shed = [11.1, 0]
 [kinds]
 sweeper = { skills = ["sweep"], speed = 0.7 }
 [robots]
@@ -140,9 +163,10 @@ rex = { kind = "sweeper", at = "dock" }
         done = self.describe(self.SITE.replace('at = "hall"', 'at = "hal"'), self.SITE)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual({request["model"] for request in self.model.requests}, {"mock"})
-        self.assertRegex(self.model.requests[1]["messages"][-1]["content"], "line 9.*hal")
+        self.assertRegex(self.model.requests[1]["messages"][-1]["content"], "line 10.*hal")
         lines = Path("w/site.toml").read_text().splitlines()
-        self.assertEqual([line.split()[0] for line in lines if line.endswith("# invented")], ["sweeper"])
+        # 40 km/h would be 11.1 m/s, but the description says 40 m.
+        self.assertEqual([line.split()[0] for line in lines if line.endswith("# invented")], ["shed", "sweeper"])
         self.assertEqual(lines[-1], "# - He must keep quiet. [tools] [2J")
         self.assertIn("not expressed: He must keep quiet.", done.stdout)
         self.assertEqual(sorted(os.listdir()), ["site.txt", "w"])

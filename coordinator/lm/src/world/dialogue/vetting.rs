@@ -1,6 +1,8 @@
 //! Checks any reader's meaning against what is known before planning: the earliest times in the instruction's words, the
 //! abilities of the named robots, and the table of jobs.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 
@@ -8,7 +10,8 @@ use super::Interpretation;
 use super::answers::{is_at_once, split};
 use crate::reading::assumption::Assumption;
 use crate::world::built_in::grammar::times::{EarliestTime, earliest_times};
-use crate::world::effects::{is_able, is_feasible, literals};
+use crate::world::effects::{Literal, is_able, is_feasible, literals};
+use crate::world::words::words;
 use crate::world::{Meaning, Step, WorldRequest};
 use crate::{Clarification, Note};
 
@@ -83,7 +86,7 @@ fn lost_time(meaning: &Meaning, times: &[EarliestTime], request: &WorldRequest<'
     Some(format!("\"{}\": the work would start now", &request.instruction[lost.bytes.clone()]))
 }
 
-/// Opens the steps to all robots that none of their named ones can do, and says why.
+/// Opens the steps to all robots that none of their named ones can do, drops named robots that can do none, and says why.
 fn release_unable_robots(meaning: &mut Meaning, request: &WorldRequest<'_>) -> Vec<String> {
     let WorldRequest { vocabulary, facts, .. } = *request;
     let mut reasons = Vec::new();
@@ -99,7 +102,37 @@ fn release_unable_robots(meaning: &mut Meaning, request: &WorldRequest<'_>) -> V
             reasons.push(format!("\"{}\": {names} cannot do that", step.text));
         }
     }
+    reasons.extend(release_idle_partners(meaning, request));
     reasons.dedup();
     meaning.assumptions.extend(reasons.iter().map(|why| Assumption::LeftOut.note(why)));
+    reasons
+}
+
+/// Drops each robot that is called by its name, beside others, and can do none of its steps. One that only fits a
+/// description may stay idle.
+fn release_idle_partners(meaning: &mut Meaning, request: &WorldRequest<'_>) -> Vec<String> {
+    let WorldRequest { vocabulary, facts, instruction, .. } = *request;
+    let stems = |text: &str| Vec::from_iter(words(text).into_iter().map(|word| word.stem));
+    let shared = meaning.steps.iter().filter(|step| step.robots.len() > 1);
+    let partners = BTreeSet::from_iter(shared.flat_map(|step| step.robots.iter().cloned()));
+    let (said, mut reasons) = (stems(instruction), Vec::new());
+    for robot in partners {
+        let name = stems(robot.as_str());
+        if name.is_empty() || !said.windows(name.len()).any(|words| words == name) {
+            continue;
+        }
+        let mut own = Vec::from_iter(meaning.steps.iter_mut().filter(|step| step.robots.contains(&robot)));
+        let is_beyond_it = |literal: Literal<'_>| {
+            is_feasible(vocabulary, facts, literal, None) && !is_able(vocabulary, facts, literal, &robot)
+        };
+        let is_idle_in = |step: &&mut Step| {
+            let wanted = literals(&step.goal);
+            step.robots.len() > 1 && !wanted.is_empty() && wanted.into_iter().all(is_beyond_it)
+        };
+        if own.iter().all(is_idle_in) {
+            reasons.push(format!("\"{}\": {robot} cannot do that", own[0].text));
+            own.iter_mut().for_each(|step| step.robots.retain(|other| *other != robot));
+        }
+    }
     reasons
 }
