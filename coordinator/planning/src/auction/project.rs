@@ -55,7 +55,7 @@ pub(super) fn project<'a>(
     for job in &jobs {
         numbers.push(JobId(project.goals.len()));
         if !job.lot.holds(model, state) {
-            let eligible = if job.is_for_helpers {
+            let eligible = if job.lot.is_implied && market.task.named.contains_key(&job.lot.subgoal) {
                 analysis.robots_of(&market.task.helpers(job.lot.subgoal))
             } else {
                 goals[job.source].eligible.clone()

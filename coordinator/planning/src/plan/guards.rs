@@ -242,7 +242,7 @@ fn bind<'a>(action: &Action, pairs: impl Iterator<Item = (&'a Term, &'a Name)>) 
     Some(binding)
 }
 
-pub(super) fn achieving(action: &Action, wanted: &Atom, holds: bool) -> Vec<Binding> {
+fn achieving(action: &Action, wanted: &Atom, holds: bool) -> Vec<Binding> {
     let mut all = Vec::new();
     for effect in effects(&action.effect) {
         if let (Effect::Add(atom), true) | (Effect::Delete(atom), false) = (effect, holds)

@@ -6,14 +6,12 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::{Atom, Term};
 use lamma_planner::{GroundCondition, Literal, WorldState};
 
-use super::guards::achieving;
 use super::job_index::only_fact;
 use super::lots::Lot;
 use super::model::Model;
-use super::prerequisites::{Prerequisites, is_possible, literals_of};
+use super::prerequisites::{Prerequisites, literals_of};
 use super::task::DecomposedTask;
 use crate::mission::understand::Subgoal;
 
@@ -24,8 +22,6 @@ pub(crate) struct Job {
     pub lot: Lot,
     /// The position of the given lot that it is a part of, or that implies it first.
     pub source: usize,
-    /// It prepares for a lot whose named robots cannot do it.
-    pub is_for_helpers: bool,
 
     /// The jobs that end before it starts, and the literals that it needs of them.
     pub after: BTreeSet<usize>,
@@ -53,9 +49,9 @@ pub(crate) fn table(
     let mut jobs = Vec::new();
     for (source, lot) in lots.into_iter().enumerate() {
         let own = literals_of(&lot);
-        let named = &subgoals[lot.subgoal].meant_for;
-        let is_shared = named.is_empty();
-        // A user's allocator offers all jobs of a lot to the same robots.
+        // A robot that is named for a lot does all of it. Others may do the implied jobs, but a user's allocator would
+        // offer those only to that robot.
+        let is_shared = subgoals[lot.subgoal].meant_for.is_empty();
         let mut open = if is_shared || division == Division::All { own.clone() } else { Vec::new() };
         let (mut has_order, mut implied) = (false, Vec::new());
         while let Some(fact) = open.pop() {
@@ -67,24 +63,14 @@ pub(crate) fn table(
                 }
             }
         }
-        // A robot that is named for a lot does all of it, if it can.
-        let needs_helpers = |fact: &Literal| !is_shared && !can_achieve_alone(model, named, fact);
-        if !is_shared && !implied.iter().any(needs_helpers) {
-            for fact in implied.drain(..) {
-                known.remove(&fact);
-            }
-        }
         let job = |lot, is_implied| Job {
             lot: Lot { is_implied, ..lot },
             source,
-            is_for_helpers: false,
             after: BTreeSet::new(),
             given: BTreeSet::new(),
         };
         let part = |literal| Lot::new(model, lot.subgoal, GroundCondition::Literal(literal));
-        for fact in implied.into_iter().rev() {
-            jobs.push(Job { is_for_helpers: needs_helpers(&fact), ..job(part(fact), true) });
-        }
+        jobs.extend(implied.into_iter().rev().map(|fact| job(part(fact), true)));
         let is_divisible = is_shared
             && own.len() > 1
             && own.len() == lot.goal.conjuncts().len()
@@ -109,25 +95,6 @@ pub(crate) fn table(
         }
     }
     jobs
-}
-
-/// Whether skills, types and static facts allow one of the named robots to bring a literal about without a crew.
-fn can_achieve_alone(model: &Model, named: &[String], Literal { atom, holds }: &Literal) -> bool {
-    let args = atom.args.iter().cloned().map(Term::Constant).collect();
-    let wanted = Atom { predicate: atom.predicate.clone(), args };
-    let members = &model.team.members;
-    for member in (0..members.len()).filter(|&member| members[member].is_one_of(named)) {
-        for action in model.skills(member) {
-            for mut binding in achieving(action, &wanted, *holds) {
-                let Some(actor) = binding.first_mut() else { continue };
-                *actor = Some(model.name(member).clone());
-                if is_possible(model, action, &binding) && model.seats(action).len() < 2 {
-                    return true;
-                }
-            }
-        }
-    }
-    false
 }
 
 /// The jobs as a user's allocator is offered them, and the order among them.
