@@ -20,6 +20,28 @@ SITES = ROOT / "tests/language/sites"
 sys.path.append(str(SITES))
 CHECK = importlib.import_module("site_sentences")
 ROWS = {row["sentence"]: row for row in map(json.loads, (SITES / "park.jsonl").read_text().splitlines())}
+SHOP = """[places]
+dock = [0, 0]
+hall = [20, 0]
+[kinds]
+scout = { skills = ["inspect"] }
+fitter = { skills = ["wash", "polish"] }
+[robots]
+eye = { kind = "scout", at = "dock" }
+ada = { kind = "fitter", at = "dock" }
+bo = { kind = "fitter", at = "dock" }
+[tools]
+buffer = { at = "dock" }
+[work]
+inspect = { takes = 10 }
+wash = { takes = 10 }
+polish = { takes = 10, tool = "buffer" }
+[jobs]
+"inspect tank" = { at = "hall" }
+"wash rail" = { at = "hall", after = "inspect tank" }
+"polish bell" = { at = "hall", after = "inspect tank" }
+"polish rail" = { at = "hall", after = "wash rail" }
+"""
 
 
 class InPark(WithService):
@@ -59,6 +81,16 @@ class Grammar(InPark):
         done = lamma("solve", "Have ada polish the mast", "--world", self.world, "--bus=inproc")
         self.assertRegex(done.stdout, r"\n  ada .*polish\(mast1, plot\) \[84.7, 109.7\]")
         self.assertNotIn("scheduler", done.stdout + done.stderr)
+
+    def test_named_robots_are_scheduled_if_two_of_their_jobs_wait_for_the_same_one(self):
+        Path("shop.toml").write_text(SHOP)
+        self.succeed("new", "--world=shop", "--site=shop.toml")
+        done = lamma("solve", "Have the fitters do the polishing", "--world=shop", "--bus=inproc")
+        self.assertEqual((done.returncode, "scheduler" in done.stdout + done.stderr), (0, False), done.stdout)
+
+    def test_a_barred_robot_is_one_entry_in_the_reason(self):
+        done = lamma("solve", "Erect the mast without mule", "--world", self.world, "--bus=inproc", "--format=json")
+        self.assertRegex(json.loads(done.stdout)["reason"], r" \(forbidden: every step with mule\)$")
 
     def test_show_says_which_jobs_each_kind_cannot_do_alone(self):
         goals = "(and (painted bench1) (watered lawn1) (polished mast1) (can-paint fern) (mopped cafe-floor))"

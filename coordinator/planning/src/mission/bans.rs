@@ -3,7 +3,7 @@
 //! A ban is a pattern over ground actions, or a constraint on states. [`restrict`] compiles bans into preconditions, so
 //! that a goal which needs a forbidden action is infeasible.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use lamma_pddl::ast::{Condition, Domain};
@@ -97,9 +97,37 @@ pub fn preferences(bans: &[Ban]) -> Vec<(Name, Formula)> {
     bans.iter().filter_map(preference).collect()
 }
 
+/// The robots to which every action is forbidden.
+fn unused_robots<'a>(bans: &'a [Ban], domain: &Domain) -> BTreeSet<&'a str> {
+    let mut skills: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for ban in bans.iter().filter_map(Ban::action) {
+        if let [Some(robot), others @ ..] = &ban.pattern()[..]
+            && others.iter().all(Option::is_none)
+        {
+            skills.entry(robot).or_default().push(&ban.skill);
+        }
+    }
+    skills.retain(|_, own| domain.actions.iter().all(|action| own.iter().any(|skill| action.name == *skill)));
+    skills.into_keys().collect()
+}
+
+/// The patterns of the forbidden steps, with one entry for all of a robot that is not used.
+pub fn forbidden_steps(bans: &[Ban], domain: &Domain) -> BTreeSet<String> {
+    let (unused, mut texts) = (unused_robots(bans, domain), BTreeSet::new());
+    for ban in bans {
+        let Some(action) = ban.action() else { continue };
+        texts.insert(match action.pattern().into_iter().flatten().find(|arg| unused.contains(arg)) {
+            Some(robot) => format!("every step with {robot}"),
+            None => ban.to_string(),
+        });
+    }
+    texts
+}
+
 /// The bans for a person: a line for each constraint, and one for each robot that has prohibitions.
 pub fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
     const SHOWN: usize = 8;
+    let unused = unused_robots(bans, domain);
     let mut by_robot: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for ban in bans.iter().filter_map(Ban::action) {
         let pattern = ban.pattern();
@@ -120,13 +148,7 @@ pub fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
         let shown = steps[..steps.len().min(SHOWN)].join(", ");
         match robot {
             "" => format!("no robot may {shown}{more}"),
-            _ if domain
-                .actions
-                .iter()
-                .all(|action| steps.iter().any(|step| action.name == step.as_str())) =>
-            {
-                format!("{robot} is not used")
-            }
+            _ if unused.contains(robot) => format!("{robot} is not used"),
             _ => format!("{robot} may not {shown}{more}"),
         }
     };

@@ -9,7 +9,7 @@ use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_planning::auction::{Planned, Request, Scope};
 use lamma_planning::mission::Mission;
-use lamma_planning::mission::bans::{Ban, preferences};
+use lamma_planning::mission::bans::{Ban, forbidden_steps, preferences};
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
@@ -432,12 +432,9 @@ impl Coordinator {
         let lost = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join("; ")) };
         let mut reason = format!("{why}{lost}");
         // The auction's reason names the invariants.
-        let deadlines = self.prohibitions().filter(|ban| ban.is_deadline());
-        let forbidden = self.prohibitions().filter(|ban| ban.constraint().is_none());
-        for (what, bans) in
-            [("forbidden", Vec::from_iter(forbidden)), ("deadline", Vec::from_iter(deadlines))]
-        {
-            let texts: BTreeSet<String> = bans.into_iter().map(Ban::to_string).collect();
+        let deadlines = self.prohibitions().filter(|ban| ban.is_deadline()).map(Ban::to_string).collect();
+        let forbidden = forbidden_steps(self.bans(), &self.config.team.domain);
+        for (what, texts) in [("forbidden", forbidden), ("deadline", deadlines)] {
             if !texts.is_empty() {
                 reason += &format!(" ({what}: {})", Vec::from_iter(texts).join(", "));
             }
