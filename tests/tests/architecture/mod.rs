@@ -129,10 +129,14 @@ const TOP: &[&str] = &["agents", "coordinator", "shared", "domains", "tests", "d
 
 /// Parts of a machine's crate that run as jobs, beside the machine. Only they may watch a search's time limit.
 const JOBS: &[&str] = &[
+    "coordinator/planning/src/allocators/",
     "coordinator/planning/src/auction/",
+    "coordinator/planning/src/bidding/",
     "coordinator/planning/src/central/",
+    "coordinator/planning/src/improvers/",
     "coordinator/planning/src/operations/",
     "coordinator/planning/src/optimise/",
+    "coordinator/planning/src/pipeline/",
     "coordinator/planning/src/plan/time_limit.rs",
     "shared/bidding/src/rebid.rs",
 ];

@@ -5,9 +5,9 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_planner::{MakespanLimits, WorldState};
 
-use super::bidding::exchange::Exchange;
-use super::bidding::local::with_local_bids;
-use super::pipeline::sorted;
+use crate::bidding::exchange::Exchange;
+use crate::bidding::local::with_local_bids;
+use crate::pipeline::sorted;
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};

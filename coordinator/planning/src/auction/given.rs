@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex};
 use lamma_planner::Countdown;
 
 use super::Auction;
-use super::bidding::exchange::Exchange;
-use super::bidding::market::Market;
-use super::stages::attempts::Attempts;
+use crate::bidding::exchange::Exchange;
+use crate::allocators::report::Report;
+use crate::allocators::attempts::Attempts;
 use crate::operations::Analysis;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::given::{GIVEN, GivenPlan};
@@ -38,11 +38,11 @@ fn planned(
     let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
     let attempts = Attempts::new(request, model, exchange, cancel, Countdown::from(request.time))?;
     let has_traffic = Analysis::new(request, model, &model.start, &[]).is_ok_and(|it| it.map.has_traffic());
-    let market = Market { allocator: GIVEN, has_traffic, ..attempts.market() };
+    let (market, report) = (attempts.market(), Report { has_traffic, ..Report::of(GIVEN) });
     let unfit = |why| {
         NoAllocation::GaveUp(format!("the supplied plan is not valid in the current world state: {why}"))
     };
-    let mut planned = market.explain(given.plan(&market.task).map_err(unfit)?, Vec::new());
+    let mut planned = market.explain(given.plan(&market.task).map_err(unfit)?, &report, Vec::new());
     // They are about what planning optimises.
     planned.allocation.notes.clear();
     Ok(planned)

@@ -1,25 +1,17 @@
 //! From sub-goals to the team's plan, in any world: robots bid with plans of their own.
 //!
-//! Lots go to the scheduler all at once (`tender`) or, where it recognises no structure, through a sequential single-item
-//! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators and
+//! Lots go to the scheduler all at once (`allocators/scheduler`) or, where it recognises no structure, through a sequential single-item
+//! auction (`allocators/sequential`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators and
 //! the improvers.
 //!
 //! A *lot* is one job's part of the goal. The coordinator drives an `Auction` as a coroutine: `resume`
 //! runs it until it needs further bids, enters another stage or is done.
 
 pub mod alone;
-mod bidding;
 mod given;
 pub mod inspect;
-mod lateness;
 mod offers;
-mod pipeline;
-mod project;
 pub mod reach;
-mod sequential;
-mod setting_down;
-mod stages;
-mod tender;
 
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -28,9 +20,9 @@ use std::task::{Context, Poll, Waker};
 use crate::plan::allocation::NoAllocation;
 pub use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
 pub use alone::plan_alone;
-pub use bidding::exchange::{Addressed, Stage};
-use bidding::exchange::{Course, Exchange, Round};
-pub use bidding::stage_log::StageLog;
+pub use crate::bidding::exchange::{Addressed, Stage};
+use crate::bidding::exchange::{Course, Exchange, Round};
+pub use crate::bidding::stage_log::StageLog;
 use lamma_protocol::message::Answer;
 pub use offers::{Enquiry, Offers, Undispatchable};
 
@@ -66,7 +58,7 @@ impl<'a> Auction<'a> {
         request.cut_short = exchange.stage_log().cut_short;
         let inner = exchange.clone();
         let course = async move {
-            let planned = pipeline::sorted::plan(request, &inner, &cancel).await;
+            let planned = crate::pipeline::sorted::plan(request, &inner, &cancel).await;
             match (inner.failure(), planned) {
                 (Some(why), _) => Err(NoAllocation::GaveUp(why)),
                 (None, Err(NoAllocation::GaveUp(why))) if inner.is_ordered() => {

@@ -9,7 +9,7 @@ use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_planner::interpreter::InterpretError;
 
-use super::bidding::classes::Classes;
+use crate::bidding::classes::Classes;
 use crate::mission::bans::Ban;
 use crate::plan::focus::Focus;
 use crate::plan::model::Model;

@@ -8,7 +8,7 @@ use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::InterpretError;
 
 use super::job_index::{JobIndex, only_fact};
-use super::jobs::{Division, table};
+use super::project::{Division, project_jobs};
 use super::lots::Lot;
 use super::model::Model;
 use super::request::Request;
@@ -34,7 +34,7 @@ pub fn job_list(request: &Request, goal: &Condition) -> Result<Vec<Job>, Interpr
         }
     }
     let subgoals = MissionSpec::of_goal(goal).subgoals;
-    let jobs = table(&model, &model.start, &subgoals, lots, Division::All).into_iter().map(|job| Job {
+    let jobs = project_jobs(&model, &model.start, &subgoals, lots, Division::All).into_iter().map(|job| Job {
         name: only_fact(&job.lot.goal).map_or_else(|| job.lot.goal.to_string(), |fact| index.name(&fact)),
         after: job.after.into_iter().collect(),
         is_implied: job.lot.is_implied,

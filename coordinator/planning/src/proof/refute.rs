@@ -18,7 +18,7 @@ use super::reason::{Failed, Obstacles, why_infeasible};
 use super::reversal;
 use super::unreachable::are_unreachable;
 use crate::plan::focus::Focus;
-use crate::plan::jobs::{Division, table};
+use crate::plan::project::{Division, project_jobs};
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -158,7 +158,7 @@ impl Prover<'_> {
         if model.timing.literals.is_empty() {
             return None;
         }
-        let jobs = table(model, &model.start, &task.request.subgoals, vec![lot.clone()], Division::All);
+        let jobs = project_jobs(model, &model.start, &task.request.subgoals, vec![lot.clone()], Division::All);
         jobs.iter().find_map(|job| {
             let why = is_overdue(task, &job.lot)?;
             Some(if job.lot.is_implied {
