@@ -11,6 +11,7 @@ mod bidding;
 pub mod central;
 pub mod conduct;
 mod improvers;
+pub mod jobs;
 pub mod mission;
 pub mod operations;
 mod optimise;

@@ -34,7 +34,7 @@ pub fn mission(
 }
 
 /// The task, if its goal is the run's: a fact for each job, required or not, and none for a final place.
-pub fn given_task<'w>(spec: &RunSpec, world: &'w World) -> Option<&'w TeamTask> {
+fn given_task<'w>(spec: &RunSpec, world: &'w World) -> Option<&'w TeamTask> {
     match (&spec.source, world) {
         (WorldSource::Pddl(_), World::Team(task)) if task.goal != Condition::TRUE => Some(task),
         _ => None,
@@ -45,7 +45,7 @@ pub fn given_task<'w>(spec: &RunSpec, world: &'w World) -> Option<&'w TeamTask> 
 pub fn optional_facts<'w>(spec: &RunSpec, world: &'w World, mission: &MissionSpec) -> Vec<&'w Condition> {
     let mut facts = given_task(spec, world).map(|task| task.goal.conjuncts()).unwrap_or_default();
     let items = mission.goal.groups.iter().flat_map(|group| &group.items);
-    let required = BTreeSet::from_iter(items.map(|item| item.condition.to_string()));
-    facts.retain(|fact| !required.contains(&fact.to_string()));
+    let required = BTreeSet::from_iter(items.map(|item| &item.condition));
+    facts.retain(|fact| !required.contains(fact));
     facts
 }

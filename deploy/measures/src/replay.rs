@@ -61,7 +61,7 @@ impl<'a> Replay<'a> {
         let on_lost = match world {
             World::Household(setup) => setup.on_lost.clone(),
             World::Team(_) => {
-                spec.source.user_world().map_err(|failure| failure.text)?.and_then(|w| w.on_lost)
+                spec.source.user_world().map_err(|failure| failure.text)?.and_then(|w| w.on_lost.clone())
             }
         };
         Ok(Replay {

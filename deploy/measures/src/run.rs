@@ -47,7 +47,7 @@ impl RunMeasures {
         let reached = parts.iter().filter(|part| part.reached).count();
         let share =
             |some: usize, all: usize| if all == 0 { is_completed.into() } else { some as f64 / all as f64 };
-        let (service, jobs) = (ServiceTimes::of(run)?, job_totals(run));
+        let (service, jobs) = (ServiceTimes::of(&run.result.jobs), job_totals(run));
         let reward = jobs.reward.filter(|reward| reward.offered > 0.0);
         Ok(RunMeasures {
             cost: run.result.plan.details.cost,

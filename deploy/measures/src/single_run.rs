@@ -49,7 +49,7 @@ impl SingleRunMeasures {
         let is_completed = result.outcome == OutcomeKind::Success;
         let steps = step_ends(&log.lines).len();
         let account = RunAccount::of(&History::of(log.lines));
-        let run = EndedRun { spec, world, result, account: &account, mission, parts, optional };
+        let run = EndedRun { result, account: &account, parts, optional };
         let further = RunMeasures::of(&run, is_completed, folder)?;
         Ok((
             SingleRunMeasures { makespan: is_completed.then_some(result.plan.makespan), steps, further },

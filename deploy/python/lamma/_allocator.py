@@ -61,7 +61,7 @@ def _job(job: Mapping[str, Any]) -> Job:
         earliest, latest = job["window"]
         window = (earliest, math.inf if latest is None else latest)
     details = job.get("from"), job.get("to"), job.get("work"), window
-    state = job.get("arrived", 0.0), job.get("carried", False), tuple(job.get("after", ()))
+    state = job["arrived"], job.get("carried", False), tuple(job.get("after", ()))
     seats = tuple(tuple(seat) for seat in job.get("seats", ()))
     return Job(job["id"], tuple(job["goal"]), job["bids"], *details, *state, seats, job.get("reward"))
 
@@ -83,8 +83,8 @@ class Situation:
     def __init__(self, request: Mapping[str, Any], output: TextIO) -> None:
         self.seed, self.time = request["seed"], request["time"]
         self.at = {robot["name"]: robot["at"] for robot in request["robots"] if "at" in robot}
-        self.free_at = {robot["name"]: robot.get("free_at", self.time) for robot in request["robots"]}
-        self.accepts = frozenset(request.get("accepts", ()))
+        self.free_at = {robot["name"]: robot["free_at"] for robot in request["robots"]}
+        self.accepts = frozenset(request["accepts"])
         self._output = output
         places = {job[end] for job in request["jobs"] for end in ("from", "to") if end in job}
         self._index = {place: index for index, place in enumerate(sorted(places))}

@@ -40,11 +40,14 @@ class JobResult:
     robots: tuple[str, ...]
     start: float | None
     end: float | None
-    arrived: float
+    arrived: float | None
+    """`None` if it was never discovered."""
     deadline: float | None
     reward: float | None
     reason: str | None
     """Why it was not done."""
+    place: str | None = None
+    """Where it is done, or where its load goes."""
 
 
 @dataclass(frozen=True)

@@ -143,6 +143,7 @@ impl Team {
     /// Like [`Team::run`], and calls `progress` for each phase, step and fault.
     pub fn run_with(self, mut progress: impl FnMut(&Event)) -> Result<Launched, Error> {
         let Team { mut spec, task, faults, transport, run_dir } = self;
+        spec.source.forget_files();
         set_task(&mut spec.source, task)?;
         let faults = single_faults(&faults, &spec)?;
         spec.inject.extend(faults);

@@ -5,7 +5,7 @@
 use crate::name::Name;
 
 /// A name with the types it may have. No type means `object`; several mean `(either …)`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TypedName {
     /// The variable (without its `?`), object, constant or type.
     pub name: Name,
@@ -23,7 +23,7 @@ impl TypedName {
 }
 
 /// Who a declaration in a `(:private …)` block belongs to (MA-PDDL, Kovács 2012; CoDMAP 2015).
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Private {
     /// A factored file: private to the one agent the file is for.
     Owner,
@@ -68,7 +68,7 @@ impl GroundAtom {
 }
 
 /// A goal description: a condition on one state.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Condition {
     /// All of them; empty means true.
     And(Vec<Condition>),
@@ -128,7 +128,7 @@ pub enum AssignOp {
 }
 
 /// How two numbers compare.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Comparison {
     /// `<`
     Less,
@@ -162,7 +162,7 @@ impl Comparison {
 }
 
 /// A numeric function over terms, such as `(fuel ?truck)` or `(total-cost)`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct FunctionTerm {
     /// The function.
     pub function: Name,
@@ -171,7 +171,7 @@ pub struct FunctionTerm {
 }
 
 /// A number, or how to work one out.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NumericExpr {
     /// A literal, kept as it was written so that the tree can be compared and printed exactly.
     Number(Decimal),
@@ -182,7 +182,7 @@ pub enum NumericExpr {
 }
 
 /// An arithmetic operator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ArithmeticOp {
     /// `+`
     Add,
@@ -195,7 +195,7 @@ pub enum ArithmeticOp {
 }
 
 /// A decimal literal: its spelling, and equality by spelling.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Decimal(pub String);
 
 impl Decimal {

@@ -57,6 +57,12 @@ pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedu
     Ok(schedule)
 }
 
+/// For each of these jobs: whether a schedule is found that has only it and the jobs before it. `None` if the problem has
+/// what a project cannot.
+pub fn fit_alone(problem: &Problem, jobs: &[JobId]) -> Option<Vec<bool>> {
+    project::fit_alone(problem, jobs)
+}
+
 fn solve_independent(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
     let model = Model::new(problem);
     let mut random = Random::new(effort.seed);

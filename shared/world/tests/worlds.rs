@@ -103,7 +103,7 @@ fn files_from_windows_read_the_same() {
 
 #[test]
 fn shipped_worlds_load_at_any_size_and_overwrite_nothing() {
-    let examples = Shipped::ALL.into_iter().chain([Shipped::Traffic]);
+    let examples = Shipped::ALL.into_iter();
     for (example, robots) in examples.flat_map(|world| [(world, 2), (world, 50)]) {
         let folder = tempfile::tempdir().unwrap();
         example.write(folder.path(), robots, 2 * robots, 7).unwrap();

@@ -290,6 +290,7 @@ impl Scenario {
             joint: condition(goal),
         };
         let understanding = MissionSpec {
+            preferences: Vec::new(),
             extent: Default::default(),
             subgoals: subgoals
                 .iter()
@@ -303,6 +304,7 @@ impl Scenario {
                     advice: Vec::new(),
                     meant_for: Vec::new(),
                     words: Vec::new(),
+                    final_place: None,
                 })
                 .collect(),
             goal: ScoreGoal { groups: subgoals.iter().map(group).collect() },

@@ -32,6 +32,7 @@ pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Missi
             advice: subtask.robots.clone(),
             meant_for: Vec::new(),
             words: subtask.words.clone(),
+            final_place: None,
         });
     }
     let lasting: Vec<GoalEntry> =
@@ -44,6 +45,7 @@ pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Missi
         subgoals,
         assumptions: decomposition.assumptions.clone(),
         bans: decomposition.bans.iter().flat_map(|ban| bans(world, ban)).collect(),
+        preferences: Vec::new(),
         extent: Extent::default(),
     })
 }
@@ -126,12 +128,14 @@ pub fn given(world: &WorldSetup, entries: &[GoalEntry]) -> Result<MissionSpec, S
         advice: Vec::new(),
         meant_for: Vec::new(),
         words: Vec::new(),
+        final_place: None,
     });
     Ok(MissionSpec {
         subgoals: subgoals.collect(),
         goal,
         assumptions: Vec::new(),
         bans: Vec::new(),
+        preferences: Vec::new(),
         extent: Extent::default(),
     })
 }

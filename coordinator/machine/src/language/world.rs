@@ -115,6 +115,7 @@ fn understanding(meaning: Meaning) -> MissionSpec {
             },
             meant_for: robots,
             words: Vec::new(),
+            final_place: None,
         });
     }
     let deadlines = meaning
@@ -134,6 +135,7 @@ fn understanding(meaning: Meaning) -> MissionSpec {
         goal: ScoreGoal { groups },
         assumptions: meaning.assumptions,
         bans,
+        preferences: Vec::new(),
         extent: meaning.extent,
     }
 }

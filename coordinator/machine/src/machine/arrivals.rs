@@ -3,11 +3,11 @@
 //! The simulator pauses at each arrival, and the coordinator opens an epoch and repairs its plan, as after a fault. A team
 //! without work gets an empty plan, in which the simulator's clock runs on to the next arrival.
 
-use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::auction::{Planned, Request};
+use lamma_planning::jobs::Job;
 use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::team_plan::TeamPlan;
 use lamma_protocol::message::EventKind;
@@ -27,6 +27,12 @@ pub(crate) struct Arrivals {
     auctioned: Vec<usize>,
 }
 
+impl Arrivals {
+    pub fn times(&self) -> &[Time] {
+        &self.times
+    }
+}
+
 impl Coordinator {
     /// Sets the time at which each sub-goal of the given mission arrives, before the first input.
     #[must_use]
@@ -41,14 +47,13 @@ impl Coordinator {
         self.mission.understanding.as_ref().map_or(&[], |mission| &mission.subgoals)
     }
 
-    /// The time at which each fact of the goal arrives.
-    pub(crate) fn arrival_times(&self) -> BTreeMap<String, f64> {
-        let mut times = BTreeMap::new();
-        for (number, subgoal) in self.subgoals().iter().enumerate().take(self.arrivals.times.len()) {
-            let time = self.arrival_time(number);
-            times.extend(subgoal.goal.conjuncts().into_iter().map(|fact| (fact.to_string(), time.units())));
-        }
-        times
+    /// When a job has arrived, or is due to. `None` while it is hidden.
+    pub(crate) fn arrival_of(&self, job: &Job) -> Option<f64> {
+        let found = match job.found_by {
+            Some(_) => *self.mission.found.get(&job.subgoal?)?,
+            None => Time::default(),
+        };
+        Some(job.arrives.max(found).units())
     }
 
     /// A hidden sub-goal arrives when it has been found too.
@@ -58,7 +63,7 @@ impl Coordinator {
 
     /// Whether any sub-goal arrives after the start, or is hidden.
     pub(crate) fn has_arrivals(&self) -> bool {
-        !self.finders.is_empty() || self.arrivals.times.iter().any(|time| *time > Time::default())
+        !self.found_by.is_empty() || self.arrivals.times.iter().any(|time| *time > Time::default())
     }
 
     /// Whether the team knows of a sub-goal by now.
@@ -96,10 +101,16 @@ impl Coordinator {
         for (time, subgoal) in BTreeSet::from_iter(new.map(|subgoal| (self.arrival_time(subgoal), subgoal))) {
             let verb = if self.mission.found.get(&subgoal) == Some(&time) { "is found" } else { "arrives" };
             let Subgoal { id, goal, .. } = &self.subgoals()[subgoal];
-            let (time, goal) = (time.units(), goal.to_string());
-            let text = format!("{id} {verb} at time {time}: {goal}");
-            self.write(Entry::Arrived { time, subtask: id.clone(), goal });
-            self.event(EventKind::Note, text);
+            let time = time.units();
+            let text = match self.site_jobs_of(goal) {
+                Some(names) => format!("{names} {verb} at {}", self.wording().moment(time)),
+                None => format!("{id} {verb} at time {time}: {goal}"),
+            };
+            self.write(Entry::Arrived { time, subtask: id.clone(), goal: goal.to_string() });
+            // What is known from the start is no news.
+            if time > 0.0 {
+                self.event(EventKind::Note, text);
+            }
         }
     }
 
@@ -127,6 +138,7 @@ impl Coordinator {
         }
         let auctioned = Vec::from_iter(&open | &self.mission.protected);
         request.subgoals = auctioned.iter().map(|&subgoal| self.subgoals()[subgoal].clone()).collect();
+        self.drop_ignored_preferences(&mut request.subgoals);
         for step in &mut request.kept {
             step.subgoals = step.subgoals.iter().filter_map(|it| auctioned.binary_search(it).ok()).collect();
         }

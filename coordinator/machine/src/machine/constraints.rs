@@ -1,13 +1,12 @@
 //! The constraints of the task and the standing rules, as the arbiter's monitors have them now.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::ast::{Condition, Metric};
 use lamma_pddl::{Formula, Name, Phase, TaskConstraints, parse_constraint};
 use lamma_planner::{Instance, Monitor, Monitors, Snapshot, WorldState};
-use lamma_planning::central::preferences::MOST_ROBOTS;
-use lamma_planning::mission::bans::Ban;
-use lamma_planning::mission::bans::preferences;
+use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::constraints::judge;
 use lamma_planning::plan::request::{ActiveConstraints, Request};
 use lamma_planning::plan::team_plan::TeamPlan;
@@ -78,7 +77,7 @@ impl Coordinator {
 
     /// What a plan from this state must keep.
     pub(crate) fn active_constraints(&self, state: &WorldState) -> ActiveConstraints {
-        let mut preferred = preferences(self.bans());
+        let mut preferred = self.preferences().to_vec();
         preferred.retain(|(_, formula)| formula.as_goal().is_none() && !self.mission.ignores_preferences);
         let clock = self.snapshot_of(state).time;
         let optional = self.optional_goals();
@@ -93,11 +92,7 @@ impl Coordinator {
 
     /// The preferences about the last state that are planned for, with their prices.
     fn optional_goals(&self) -> Vec<(Condition, f64)> {
-        // The central choice may rely on overlapping steps, which are tried only for required goals.
-        if self.timing.overlapping_steps && self.config.team.members.len() <= MOST_ROBOTS {
-            return Vec::new();
-        }
-        let preferred = preferences(self.bans());
+        let preferred = self.preferences();
         let understanding = self.mission.understanding.as_ref();
         let Some(understanding) =
             understanding.filter(|_| !preferred.is_empty() && !self.mission.ignores_preferences)
@@ -105,7 +100,7 @@ impl Coordinator {
             return Vec::new();
         };
         let required = understanding.goal.joint();
-        let required = required.conjuncts();
+        let required = BTreeSet::from_iter(required.conjuncts());
         let prices = self.constraints.prices();
         let optional = |(name, formula): &(Name, Formula)| {
             let goal = formula.as_goal()?;
@@ -120,15 +115,22 @@ impl Coordinator {
         self.constraints.has_timed_rewards(&self.timing)
     }
 
-    /// The facts that have rewards, if the mission is the problem's own goal.
-    pub(crate) fn rewards(&self, state: &WorldState) -> Vec<(Condition, f64)> {
-        let is_own_goal = self.bans().iter().any(Ban::is_preference) || self.options.given_plan.is_some();
-        if !is_own_goal || !self.constraints.has_only_rewards() {
-            return Vec::new();
+    /// The preferences that were chosen for the mission.
+    pub(crate) fn preferences(&self) -> &[(Name, Formula)] {
+        self.mission.understanding.as_ref().map_or(&[], |mission| &mission.preferences)
+    }
+
+    pub(crate) fn has_preferences(&self) -> bool {
+        !self.preferences().is_empty()
+    }
+
+    /// Removes the preferred goals from some sub-goals, if no plan was found with them.
+    pub(crate) fn drop_ignored_preferences(&self, subgoals: &mut [Subgoal]) {
+        if let Some(mission) =
+            self.mission.understanding.as_ref().filter(|_| self.mission.ignores_preferences)
+        {
+            mission.drop_preferred(subgoals);
         }
-        let prices = self.constraints.prices();
-        let all = self.monitors(state).preferences(self.snapshot_of(state));
-        all.iter().filter_map(|it| Some((it.formula.as_goal()?, *prices.get(&it.name)?))).collect()
     }
 
     /// Of the states so far, or of the plan where that is not carried out.

@@ -5,8 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::parse_ground_atom;
-use lamma_planning::plan::job_index::{JobIndex, only_fact};
+use lamma_planning::jobs::index::only_fact;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
@@ -125,19 +124,19 @@ impl Coordinator {
         if self.timing.literals.is_empty() {
             return Some(stakes);
         }
-        let (index, state) = (JobIndex::new(&self.config.team, &self.timing), self.expected_state()?);
-        let facts = self.subgoals().iter().flat_map(|subgoal| subgoal.goal.conjuncts()).filter_map(only_fact);
-        let predicates = BTreeSet::from_iter(facts.map(|fact| fact.predicate));
+        let (index, state) = (self.job_index(), self.expected_state()?);
         for (position, step) in plan.timeline.iter().enumerate() {
-            let act = ground_act(&step.act);
-            for fact in predicates.iter().flat_map(|predicate| index.added_by(&act, predicate)) {
-                if let Some(deadline) = index.deadline(&fact, &state, 0.0) {
-                    stakes.deadlines.insert(position, (index.name(&fact), deadline.time));
+            let effects = index.sure_effects(&ground_act(&step.act));
+            for job in self.duties_of(step).map(|job| &self.jobs()[job]) {
+                let wanted = job.ground.literals();
+                let achieved = effects.iter().filter(|it| it.holds && wanted.contains(it));
+                for deadline in achieved.filter_map(|it| index.deadline(&it.atom, &state, 0.0)) {
+                    stakes.deadlines.insert(position, (job.name.clone(), deadline.time));
                 }
             }
         }
         for fact in self.mission.left_out.iter().filter(|part| !part.proved).flat_map(|part| &part.facts) {
-            let deadline = parse_ground_atom(fact).ok().and_then(|fact| index.deadline(&fact, &state, 0.0));
+            let deadline = only_fact(fact).and_then(|fact| index.deadline(&fact, &state, 0.0));
             stakes.last_chance = deadline.map_or(0.0, |it| it.time - it.work).max(stakes.last_chance);
         }
         Some(stakes)

@@ -21,19 +21,21 @@ impl Coordinator {
     pub(crate) fn add_final_places(&mut self) {
         if let Some(understanding) = &mut self.mission.understanding {
             understanding.end_at(&self.final_places, &self.config.team.domain);
+            self.mission.table.take();
         }
     }
 
     pub(crate) fn has_lapsed(&self, subgoal: &Subgoal) -> bool {
-        let is_lost =
-            |robot: &str| self.fleet.roster.lost().into_iter().any(|agent| self.name_of(agent) == robot);
-        subgoal.final_place_of().is_some_and(is_lost)
+        let is_lost = |robot: &Name| {
+            self.fleet.roster.lost().into_iter().any(|agent| *robot == self.name_of(agent).as_str())
+        };
+        subgoal.final_place.as_ref().is_some_and(is_lost)
     }
 
     /// The sub-goals that are final places and have not lapsed.
     pub(crate) fn final_subgoals(&self) -> impl Iterator<Item = (usize, &Subgoal)> {
         let subgoals = self.mission.understanding.iter().flat_map(|it| it.subgoals.iter().enumerate());
-        subgoals.filter(|(_, subgoal)| subgoal.final_place_of().is_some() && !self.has_lapsed(subgoal))
+        subgoals.filter(|(_, subgoal)| subgoal.final_place.is_some() && !self.has_lapsed(subgoal))
     }
 
     pub(crate) fn are_at_final_places(&self, state: &WorldState) -> bool {

@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::all;
 use lamma_pddl::ast::GroundAtom;
+use lamma_planning::jobs::Job;
+use lamma_planning::jobs::index::only_fact;
 use lamma_planning::mission::understand::{MissionSpec, Subgoal};
-use lamma_planning::plan::job_index::only_fact;
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::StepIndex;
 use lamma_protocol::timing::Time;
@@ -47,35 +48,43 @@ impl Coordinator {
         if found_by.is_empty() {
             return self;
         }
-        let jobs = self.subgoals().iter().take_while(|subgoal| subgoal.final_place_of().is_none());
-        let finders = Vec::from_iter(jobs.map(|job| found_by.get(&only_fact(&job.goal)?).cloned()));
-        if !self.has_arrivals() {
-            self = self.with_arrivals(vec![Time::default(); finders.len()]);
+        let work = Vec::from_iter(self.subgoals().iter().take_while(|subgoal| subgoal.final_place.is_none()));
+        let (count, facts) = (work.len(), work.iter().filter_map(|subgoal| only_fact(&subgoal.goal)));
+        self.found_by = facts.filter_map(|fact| Some((fact.clone(), found_by.get(&fact)?.clone()))).collect();
+        if self.arrivals.times().is_empty() {
+            self = self.with_arrivals(vec![Time::default(); count]);
         }
-        self.finders = finders.into_iter().enumerate().filter_map(|(at, it)| Some((at, it?))).collect();
         self
     }
 
-    pub(crate) fn is_undiscovered(&self, subgoal: usize) -> bool {
-        self.finders.contains_key(&subgoal) && !self.mission.found.contains_key(&subgoal)
+    /// The sub-goals of the jobs that are still hidden, each with the job that finds it.
+    fn undiscovered(&self) -> impl Iterator<Item = (usize, &Job)> {
+        let jobs = (!self.found_by.is_empty()).then(|| self.jobs());
+        let hidden = jobs
+            .into_iter()
+            .flat_map(|jobs| jobs.iter().filter_map(|(_, job)| Some((job.subgoal?, &jobs[job.found_by?]))));
+        hidden.filter(|(subgoal, _)| !self.mission.found.contains_key(subgoal))
     }
 
-    /// The finder of each job that is still hidden, by the job's goal.
-    pub(crate) fn undiscovered_jobs(&self) -> BTreeMap<String, &GroundAtom> {
-        let hidden = self.finders.iter().filter(|(subgoal, _)| self.is_undiscovered(**subgoal));
-        hidden.map(|(subgoal, finder)| (self.subgoals()[*subgoal].goal.to_string(), finder)).collect()
+    pub(crate) fn is_undiscovered(&self, subgoal: usize) -> bool {
+        let job = || self.jobs().find(&self.subgoals().get(subgoal)?.goal);
+        !self.found_by.is_empty()
+            && !self.mission.found.contains_key(&subgoal)
+            && job().is_some_and(|job| self.jobs()[job].found_by.is_some())
     }
 
     /// The hidden sub-goals whose finders have ended.
     pub(crate) fn newly_found(&self) -> Vec<usize> {
         let Some(facts) = self.fleet.view.facts() else { return Vec::new() };
-        let mut found = Vec::from_iter(self.finders.iter());
-        found.retain(|(subgoal, finder)| self.is_undiscovered(**subgoal) && facts.contains(*finder));
+        let is_among = |facts: &BTreeSet<GroundAtom>, finder: &Job| {
+            finder.ground.literals().iter().all(|literal| facts.contains(&literal.atom))
+        };
+        let mut found = Vec::from_iter(self.undiscovered().filter(|(_, finder)| is_among(facts, finder)));
         if !found.is_empty() {
             let early = self.early_effects();
-            found.retain(|(_, finder)| !early.contains(*finder));
+            found.retain(|(_, finder)| !is_among(&early, finder));
         }
-        found.into_iter().map(|(subgoal, _)| *subgoal).collect()
+        found.into_iter().map(|(subgoal, _)| subgoal).collect()
     }
 
     /// What the running steps have added, in a world whose steps take effect when they begin.

@@ -17,6 +17,7 @@ use lamma_planning::plan::allocation::Allocation;
 use lamma_planning::plan::team_plan::TeamPlan;
 use lamma_protocol::message::{Order, Share};
 use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 use crate::fleet::roster::Losses;
@@ -36,6 +37,8 @@ pub(crate) struct Journalling {
     pub dirty: bool,
     /// The process was restarted and has not reported that yet.
     pub resumed: bool,
+    /// The record that it has resumed from says nothing about the jobs.
+    pub lacks_jobs: bool,
     /// So many steps of the history are left to earlier records.
     pub steps: usize,
     /// The size of the last whole record, and that of the records after it.
@@ -68,6 +71,9 @@ struct Memory {
     /// See [`Journalling::steps`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     earlier_steps: Option<usize>,
+    /// Only read, to tell whether the mission's state has that key.
+    #[serde(default, skip_serializing)]
+    jobs: Option<IgnoredAny>,
 }
 
 /// The history that a journal's records add up to.
@@ -178,6 +184,7 @@ impl Coordinator {
             losses: self.fleet.roster.losses(),
             events: self.outbox.events_dropped + self.outbox.events.len() as u64,
             earlier_steps: self.has_arrivals().then_some(self.journal.steps),
+            jobs: None,
         };
         // Serialising names, numbers and texts cannot fail.
         serde_json::to_string(&Record { memory, mission: &self.mission }).unwrap_or_default()
@@ -220,6 +227,7 @@ impl Coordinator {
         // The time for which the coordinator was down counts towards the resumed phase.
         self.mission.stopwatch.enter(self.now, &self.phase);
         self.journal.resumed = true;
+        self.journal.lacks_jobs = memory.jobs.is_none();
         Ok(())
     }
 

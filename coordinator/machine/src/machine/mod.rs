@@ -121,8 +121,10 @@ pub struct Coordinator {
     /// By robot.
     final_places: BTreeMap<Name, Condition>,
     arrivals: arrivals::Arrivals,
-    /// By hidden sub-goal: the fact of the job that finds it.
-    finders: BTreeMap<usize, GroundAtom>,
+    /// For the fact of each hidden job of the mission: that of the job which finds it.
+    found_by: BTreeMap<GroundAtom, GroundAtom>,
+    /// Whether the task was generated from a site file.
+    is_site: bool,
     /// Of the last plan that noise has made the coordinator look at.
     stakes: Option<drift::Stakes>,
     care: conduct::Care,
@@ -160,7 +162,8 @@ impl Coordinator {
             hidden: Arc::default(),
             final_places: BTreeMap::new(),
             arrivals: arrivals::Arrivals::default(),
-            finders: BTreeMap::new(),
+            found_by: BTreeMap::new(),
+            is_site: false,
             stakes: None,
             care: conduct::Care::default(),
             objects: objects::Objects::default(),
@@ -247,6 +250,7 @@ impl Coordinator {
 
     /// Takes every transition that what is known allows.
     pub(crate) fn advance(&mut self) {
+        self.attribute_stored_steps();
         if self.fleet.awaits_last_state {
             self.after_loss();
         }

@@ -3,13 +3,15 @@
 //!
 //! Messages may be lost, so `repeat` publishes them again on a timer.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_lm::Note;
+use lamma_pddl::ast::Condition;
+use lamma_planning::jobs::index::JobIndex;
+use lamma_planning::jobs::{self, Need, listed};
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::{FaultResult, OutcomeKind};
 use lamma_planning::plan::allocation::Allocation;
-use lamma_planning::plan::job_index::JobIndex;
 use lamma_protocol::message::{
     Directive, Event, EventKind, Grant, MAX_INTERVENTIONS, OperatorInput, Order, Outcome, Refusal,
 };
@@ -102,8 +104,13 @@ impl Coordinator {
         }
     }
 
-    /// Who does what, as it is going to be carried out.
-    pub(crate) fn announce(&mut self, allocation: &Allocation, index: &JobIndex) {
+    /// Who does what, as it is going to be carried out. `earlier` has the robots of each job in the plan before.
+    pub(crate) fn announce(
+        &mut self,
+        allocation: &Allocation,
+        index: &JobIndex,
+        earlier: &BTreeMap<jobs::JobId, BTreeSet<usize>>,
+    ) {
         let Some(understanding) = &self.mission.understanding else { return };
         // The sub-tasks of an instruction were listed when it was understood.
         let is_listed = matches!(self.config.mission, Mission::Divide(None));
@@ -119,10 +126,29 @@ impl Coordinator {
                     _ => names.concat(),
                 };
                 let what = if is_listed { String::new() } else { format!(": {}", shortened(&subgoal.text)) };
-                announced.push(format!("sub-task {} goes to {who}{what}", subgoal.id));
+                if is_listed || !self.is_site {
+                    announced.push(format!("sub-task {} goes to {who}{what}", subgoal.id));
+                }
+            }
+        }
+        if self.is_site && !is_listed {
+            for (&job, robots) in &self.mission.jobs.robots {
+                let names = robots.iter().map(|&robot| &self.config.team.members[robot].name);
+                if earlier.get(&job) != Some(robots) && !matches!(self.jobs()[job].need, Need::FinalPlace(_))
+                {
+                    announced.push(format!("{} goes to {}", self.jobs()[job].name, listed(names)));
+                }
             }
         }
         announced.into_iter().for_each(|text| self.event(EventKind::Note, text));
+    }
+
+    /// In a site, the names of the jobs that make up a goal.
+    pub(crate) fn site_jobs_of(&self, goal: &Condition) -> Option<String> {
+        let jobs = self.is_site.then(|| self.jobs())?;
+        let names: Option<Vec<&String>> =
+            goal.conjuncts().into_iter().map(|part| Some(&jobs[jobs.find(part)?].name)).collect();
+        names.map(listed)
     }
 
     pub(crate) fn fault(&mut self, text: impl Into<String>) {

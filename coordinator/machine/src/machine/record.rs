@@ -1,8 +1,9 @@
 //! Writes the coordinator's entries of the event log: reports heard, the understood mission, plans and the outcome.
 
 use lamma_pddl::multi_agent::own_name;
+use lamma_planning::jobs::index::JobIndex;
+use lamma_planning::jobs::index::only_fact;
 use lamma_planning::mission::result::RunResult;
-use lamma_planning::plan::job_index::JobIndex;
 use lamma_planning::plan::team_plan::{PackageEnd, TeamPlan, TimedStep};
 use lamma_protocol::Output;
 use lamma_protocol::message::{Report, Step};
@@ -47,12 +48,16 @@ impl Coordinator {
         subgoals.get(subgoal).map_or_else(String::new, |s| s.id.clone())
     }
 
-    /// Logs the plan that is about to be carried out.
+    /// Logs the plan that is about to be carried out, with its duties.
     pub(crate) fn write_team_plan(&mut self, plan: &TeamPlan, bound: f64, index: &JobIndex) {
         let mut ends: Vec<Vec<&PackageEnd>> = vec![Vec::new(); plan.steps.len()];
         plan.ends.iter().filter(|end| !end.idle).for_each(|end| ends[end.member].push(end));
         let mut steps = Vec::new();
-        for (timed, jobs) in plan.timeline.iter().zip(self.jobs_of_steps(plan, index)) {
+        for timed in &plan.timeline {
+            // The way to a place is no job, even if the goal names that place.
+            let own = self.duties_of(timed).map(|job| &self.jobs()[job]);
+            let work = own.filter(|job| !only_fact(&job.goal).is_some_and(|fact| index.is_position(&fact)));
+            let jobs = work.map(|job| job.name.clone()).collect();
             steps.push(PlannedStep { jobs, ..self.planned_step(plan, timed, &ends[timed.member]) });
         }
         self.write(Entry::Plan(Plan { epoch: self.fleet.epoch.0, makespan: plan.makespan, bound, steps }));

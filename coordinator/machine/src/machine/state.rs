@@ -1,12 +1,14 @@
 //! The state of the work in hand.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, OnceLock};
 
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_pddl::{Formula, Name};
 use lamma_planner::WorldState;
-use lamma_planning::auction::{KeptStep, LeftOut};
+use lamma_planning::auction::KeptStep;
 use lamma_planning::conduct::ledger::Ledger;
+use lamma_planning::jobs::Jobs;
 use lamma_planning::mission::result::{ActionResult, Details, FaultResult};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::team_plan::TeamPlan;
@@ -15,6 +17,7 @@ use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Epoch, RunningStep, Tick};
 use serde::{Deserialize, Serialize};
 
+use super::jobs::{JobProgress, Shortfall};
 use super::milestones::Watch;
 use super::stopwatch::Stopwatch;
 use crate::baselines::written::Written;
@@ -84,6 +87,11 @@ impl Carried {
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct MissionState {
     pub understanding: Option<MissionSpec>,
+    /// See [`Coordinator::jobs`](super::Coordinator::jobs).
+    #[serde(skip)]
+    pub table: OnceLock<Arc<Jobs>>,
+    #[serde(default)]
+    pub jobs: JobProgress,
     /// The members that serve each sub-goal.
     pub who: BTreeMap<usize, Vec<usize>>,
     pub lower_bound: Option<f64>,
@@ -134,13 +142,13 @@ pub(crate) struct MissionState {
     pub expects_return: bool,
     /// What the current plan does not reach.
     #[serde(default)]
-    pub left_out: Vec<LeftOut>,
+    pub left_out: Vec<Shortfall>,
     /// Whether that includes jobs that the user's allocator has deferred.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_deferred: bool,
     /// The goals of the jobs that it has declined.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub declined_goals: BTreeSet<String>,
+    pub declined_goals: BTreeSet<Condition>,
     /// The facts of the goal that it does reach, if it leaves out any.
     #[serde(default)]
     pub expected: usize,
@@ -196,6 +204,8 @@ impl MissionState {
     pub fn new(understanding: Option<MissionSpec>) -> Self {
         MissionState {
             understanding,
+            table: OnceLock::new(),
+            jobs: JobProgress::default(),
             who: BTreeMap::new(),
             lower_bound: None,
             first_plan: None,

@@ -5,27 +5,31 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::ast::Condition;
 use lamma_planning::mission::result::DeviationCode;
 use lamma_planning::plan::own_methods::Withheld;
-use lamma_planning::plan::request::LeftOut;
 use lamma_protocol::message::EventKind;
 
 use crate::machine::Coordinator;
+use crate::machine::jobs::Shortfall;
 
 impl Coordinator {
     /// Tells the user what a plan leaves out. A job may be deferred many times, and is declined only once.
-    pub(crate) fn note_left_out(&mut self, left_out: &[LeftOut], withheld: Vec<(String, Withheld)>) {
+    pub(crate) fn note_left_out(&mut self, left_out: &[Shortfall], withheld: Vec<(Condition, Withheld)>) {
         let deferred = withheld.iter().filter(|(_, how)| *how == Withheld::Deferred).count();
         self.mission.has_deferred = deferred > 0;
-        let mut untold = BTreeSet::new();
+        let mut put_off = BTreeSet::new();
         for (goal, how) in withheld {
-            let reason = how.reason(&goal);
-            if how == Withheld::Deferred || !self.mission.declined_goals.insert(goal) {
-                untold.insert(reason);
+            match how {
+                Withheld::Deferred => put_off.extend(goal.conjuncts().into_iter().cloned()),
+                Withheld::Declined => drop(self.mission.declined_goals.insert(goal)),
             }
         }
-        // Several parts may have the same reason, which is told once. The result lists the optional ones.
-        for part in left_out.iter().filter(|part| !part.is_optional && untold.insert(part.why.clone())) {
+        // Each reason is told once. The result lists the optional parts.
+        let mut told = BTreeSet::from_iter(self.mission.left_out.iter().map(|part| part.why.clone()));
+        let is_due =
+            |part: &&Shortfall| !part.is_optional && !part.facts.iter().any(|fact| put_off.contains(fact));
+        for part in left_out.iter().filter(is_due).filter(|part| told.insert(part.why.clone())) {
             self.event(EventKind::Note, format!("left out: {}", part.why));
         }
         if deferred > 0 {

@@ -15,14 +15,15 @@ use crate::bidding::barred::Bar;
 use crate::bidding::exchange::Exchange;
 use crate::bidding::market::Market;
 use crate::operations::Unfit;
+use crate::plan::Plan;
 use crate::plan::allocation::{Cut, NoAllocation};
-use crate::plan::project::{Order, divided, separated};
 use crate::plan::keep::kept_plan;
+use crate::plan::left_out::LeftOut;
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
-use crate::plan::request::{LeftOut, Request, Scope};
+use crate::plan::project::{Order, divided, separated};
+use crate::plan::request::{Request, Scope};
 use crate::plan::task::DecomposedTask;
-use crate::plan::Plan;
 
 /// The most states that one search expands in the first attempts. A lot that takes more is tightly coupled or
 /// impossible, and is left to later attempts.

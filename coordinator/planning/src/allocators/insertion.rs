@@ -195,7 +195,12 @@ pub(crate) fn call(market: &Market<'_>, report: &Report, start: Start, countdown
 }
 
 /// The best of the searchers' answers.
-pub(crate) async fn ask<'a>(market: &Market<'a>, report: &Report, start: Start, countdown: Countdown) -> Result<Checked<'a>, String> {
+pub(crate) async fn ask<'a>(
+    market: &Market<'a>,
+    report: &Report,
+    start: Start,
+    countdown: Countdown,
+) -> Result<Checked<'a>, String> {
     // Each searcher begins with a first plan of its own, which would take most of the effort for a replanning.
     let count = if market.request.replanning.is_some() { 1 } else { SEARCHERS };
     let searchers = Vec::from_iter(market.request.available.iter().copied().take(count));

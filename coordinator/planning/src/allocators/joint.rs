@@ -10,10 +10,12 @@ use super::report::Report;
 use super::sequential::allocator::give_up_late_lots;
 use super::sequential::sale::Reached;
 use crate::bidding::exchange::Stage;
+use crate::jobs::Cause;
 use crate::operations::Unfit;
 use crate::optimise;
 use crate::plan::allocation::NoAllocation;
-use crate::plan::request::{LeftOut, Scope};
+use crate::plan::left_out::LeftOut;
+use crate::plan::request::Scope;
 use crate::plan::stages::PlanningStage;
 
 /// The work of joint search when a plan for a part of the goal is at hand, and when that plan misses only deadlines. More
@@ -85,10 +87,14 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
             Err(Failure::Final(NoAllocation::Infeasible(attempts.lateness.take().unwrap_or(why))))
         }
         Err(NoAllocation::Infeasible(why)) => {
-            let mut left_out =
-                attempts.partial.iter_mut().flat_map(|sold| sold.market.task.left_out.values_mut());
-            if let Some(first) = left_out.find(|left| !left.proved) {
-                *first = LeftOut::new(why.clone(), true);
+            let mut left_out = attempts.partial.iter_mut().flat_map(|sold| &mut sold.market.task.left_out);
+            if let Some((&lot, first)) = left_out.find(|(_, left)| !left.proved) {
+                // The proof is about the whole goal, so a job keeps the cause that is its own.
+                let mut facts = std::mem::take(&mut first.facts);
+                if facts.is_empty() && !matches!(first.cause, Cause::Explained { .. }) {
+                    facts.extend(attempts.lots.get(lot).map(|lot| (lot.goal.clone(), first.cause.clone())));
+                }
+                *first = LeftOut { facts, ..LeftOut::explained(why.clone(), true) };
             }
             Err(Failure::Declined(why))
         }

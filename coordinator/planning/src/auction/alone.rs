@@ -7,8 +7,8 @@ use lamma_planner::{MakespanLimits, WorldState};
 
 use crate::bidding::exchange::Exchange;
 use crate::bidding::local::with_local_bids;
-use crate::pipeline::sorted;
 use crate::mission::understand::Subgoal;
+use crate::pipeline::sorted;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};
 use crate::plan::team_plan::TeamPlan;

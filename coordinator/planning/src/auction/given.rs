@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex};
 use lamma_planner::Countdown;
 
 use super::Auction;
-use crate::bidding::exchange::Exchange;
-use crate::allocators::report::Report;
 use crate::allocators::attempts::Attempts;
+use crate::allocators::report::Report;
+use crate::bidding::exchange::Exchange;
 use crate::operations::Analysis;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::given::{GIVEN, GivenPlan};

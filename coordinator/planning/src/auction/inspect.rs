@@ -9,10 +9,10 @@ use lamma_planner::{Countdown, WorldState};
 use lamma_structure::written;
 use serde::Serialize;
 
-use crate::bidding::exchange::Exchange;
-use crate::bidding::local::with_local_bids;
 use crate::allocators::attempts::Attempts;
 use crate::allocators::scheduler::tender;
+use crate::bidding::exchange::Exchange;
+use crate::bidding::local::with_local_bids;
 use crate::mission::understand::MissionSpec;
 use crate::operations::Unfit;
 use crate::plan::model::Model;

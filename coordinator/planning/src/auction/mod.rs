@@ -17,12 +17,13 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, Waker};
 
-use crate::plan::allocation::NoAllocation;
-pub use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
-pub use alone::plan_alone;
 pub use crate::bidding::exchange::{Addressed, Stage};
 use crate::bidding::exchange::{Course, Exchange, Round};
 pub use crate::bidding::stage_log::StageLog;
+use crate::plan::allocation::NoAllocation;
+pub use crate::plan::left_out::LeftOut;
+pub use crate::plan::request::{KeptStep, Planned, Request, Scope};
+pub use alone::plan_alone;
 use lamma_protocol::message::Answer;
 pub use offers::{Enquiry, Offers, Undispatchable};
 

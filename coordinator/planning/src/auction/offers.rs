@@ -17,9 +17,9 @@ use lamma_planner::interpreter::InterpretError;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_structure::JobId;
 
+use crate::allocators::scheduler::tender;
 use crate::bidding::exchange::Exchange;
 use crate::bidding::market::Market;
-use crate::allocators::scheduler::tender;
 use crate::operations::{Analysis, Catalogue, Errand, Offer, Stage, Survey, Unfit};
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;

@@ -9,6 +9,7 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 
+use lamma_pddl::ast::Condition;
 use lamma_protocol::message::{Answer, Call, PlanResult};
 
 use super::stage_log::StageLog;
@@ -69,9 +70,9 @@ pub(crate) struct Exchange(Arc<Mutex<Shared>>);
 #[derive(Default)]
 struct Shared {
     round: Option<Round>,
-    /// The member that the user's allocator has chosen for each lot. The key is the lot's sub-goal and goal text, which
+    /// The member that the user's allocator has chosen for each lot. The key is the lot's sub-goal and goal, which
     /// stay the same from one allocation attempt to the next.
-    assigned: BTreeMap<(usize, String), Decision>,
+    assigned: BTreeMap<(usize, Condition), Decision>,
     /// For each member of the auction, its number in the team. Empty if they are the same.
     addresses: Vec<usize>,
     stage_log: StageLog,
@@ -96,7 +97,7 @@ impl Exchange {
     }
 
     pub(crate) fn assign(&self, lot: &Lot, assigned: Decision) {
-        self.shared().assigned.insert((lot.subgoal, lot.goal.to_string()), assigned);
+        self.shared().assigned.insert((lot.subgoal, lot.goal.clone()), assigned);
     }
 
     /// Whether the user's allocator has fixed the order of any lots.
@@ -109,7 +110,7 @@ impl Exchange {
     }
 
     pub(crate) fn assigned(&self, lot: &Lot) -> Option<Decision> {
-        self.shared().assigned.get(&(lot.subgoal, lot.goal.to_string())).cloned()
+        self.shared().assigned.get(&(lot.subgoal, lot.goal.clone())).cloned()
     }
 
     /// Notes that a command of the user's has failed. Nobody is asked any more, and the first such reason is the outcome.

@@ -12,8 +12,9 @@ use super::market::{Market, View};
 use crate::operations::{Analysis, Catalogue, Goal};
 use crate::plan::Plan;
 use crate::plan::draft::Draft;
+use crate::plan::left_out::LeftOut;
 use crate::plan::own_methods::{AllocatorRequest, OfferedRobot, OpenJob, Withheld, thousandths};
-use crate::plan::request::{LeftOut, Scope};
+use crate::plan::request::Scope;
 use crate::plan::running::occupying;
 
 /// A lot, and each member's whole bid for it.
@@ -50,7 +51,7 @@ impl Market<'_> {
     fn decision(&self, lot: usize) -> Option<Decision> {
         self.request.allocator.as_ref()?;
         let lot = &self.task.lots[lot];
-        let was_declined = || self.request.declined_goals.contains(&lot.goal.to_string());
+        let was_declined = || self.request.declined_goals.contains(&lot.goal);
         self.exchange.assigned(lot).or_else(|| was_declined().then_some(Err(Withheld::Declined)))
     }
 
@@ -58,8 +59,7 @@ impl Market<'_> {
     pub(crate) fn leave_out_withheld(&mut self, lots: &[usize]) {
         for &lot in lots {
             if let Some(withheld) = self.withheld(lot) {
-                let why = withheld.reason(&self.task.lots[lot].goal.to_string());
-                self.task.left_out.insert(lot, LeftOut::new(why, false));
+                self.task.left_out.insert(lot, LeftOut::new(withheld.cause(), false));
             }
         }
     }

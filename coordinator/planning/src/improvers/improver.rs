@@ -7,10 +7,10 @@ use lamma_planner::Countdown;
 
 use super::prospects::{IDLE_TEAM, Prospects};
 use crate::allocators::report::{Report, Shape};
-use crate::plan::request::Effort;
 use crate::bidding::market::Market;
 use crate::optimise::{self, GroundedTask, Hints, Optimiser};
 use crate::plan::Plan;
+use crate::plan::request::Effort;
 use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
 
@@ -70,8 +70,11 @@ impl Improver for Grounding {
         let has_chosen_goals =
             work.report.allocator == PlanningStage::Insertion.name() && !market.task.left_out.is_empty();
         if !has_chosen_goals {
-            let hints =
-                Hints { focus: &market.focus, bidders: market.bidders(), is_scheduled: work.report.is_scheduled() };
+            let hints = Hints {
+                focus: &market.focus,
+                bidders: market.bidders(),
+                is_scheduled: work.report.is_scheduled(),
+            };
             work.grounded = GroundedTask::around(work.task, &mut work.plan, &hints, work.countdown);
         }
         Box::pin(std::future::ready(work.grounded.is_some()))

@@ -95,7 +95,12 @@ async fn improve(
 
 /// Goes on with the last plan where that is still possible, and better than another allocator's repair. Such a repair
 /// lacks what the improvers had done for that plan.
-pub(crate) fn resume(market: &mut Market<'_>, report: &mut Report, plan: &mut Plan, countdown: Countdown) -> bool {
+pub(crate) fn resume(
+    market: &mut Market<'_>,
+    report: &mut Report,
+    plan: &mut Plan,
+    countdown: Countdown,
+) -> bool {
     let Market { request, model, .. } = *market;
     let is_as_short =
         model.objective.is_makespan() && WORTHWHILE * plan.makespan() <= time_left(&request.kept);
@@ -123,7 +128,13 @@ pub(crate) fn time_left(kept: &[KeptStep]) -> f64 {
 }
 
 /// The effort for a probe of this plan; `None` where a better plan is unlikely.
-fn probe_effort(market: &Market<'_>, report: &Report, plan: &Plan, utilisation: f64, has_choice: bool) -> Option<u64> {
+fn probe_effort(
+    market: &Market<'_>,
+    report: &Report,
+    plan: &Plan,
+    utilisation: f64,
+    has_choice: bool,
+) -> Option<u64> {
     let effort = (PROBE_PER_STEP * plan.steps.len() as u64).max(LEAST_PROBE);
     if utilisation < IDLE_TEAM || has_choice {
         return Some(4 * effort.min(MOST_PROBE));

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use lamma_pddl::ast::{Condition, Domain};
-use lamma_pddl::{Formula, Name, all, preserves};
+use lamma_pddl::{all, preserves};
 use lamma_protocol::message::Act;
 
 use super::action_ban::ActionBan;
@@ -68,11 +68,6 @@ impl Ban {
         matches!(self.constraint(), Some(MissionConstraint::Within { .. }))
     }
 
-    /// Whether it forbids nothing.
-    pub fn is_preference(&self) -> bool {
-        matches!(self.constraint(), Some(MissionConstraint::Preference { .. }))
-    }
-
     /// Whether a ground action is forbidden in every state.
     pub fn forbids(&self, act: &Act) -> bool {
         self.action().is_some_and(|action| action.forbids(act))
@@ -86,15 +81,6 @@ pub fn deadlines(bans: &[Ban]) -> Vec<(f64, Condition)> {
         _ => None,
     };
     bans.iter().filter_map(deadline).collect()
-}
-
-/// Each preference that is planned for.
-pub fn preferences(bans: &[Ban]) -> Vec<(Name, Formula)> {
-    let preference = |ban: &Ban| match ban.constraint()? {
-        MissionConstraint::Preference { name, constraint } => Some((Name::new(name), constraint.clone())),
-        _ => None,
-    };
-    bans.iter().filter_map(preference).collect()
 }
 
 /// The robots to which every action is forbidden.
@@ -152,8 +138,7 @@ pub fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
             _ => format!("{robot} may not {shown}{more}"),
         }
     };
-    let constraints =
-        bans.iter().filter(|ban| ban.constraint().is_some() && !ban.is_preference()).map(Ban::to_string);
+    let constraints = bans.iter().filter(|ban| ban.constraint().is_some()).map(Ban::to_string);
     constraints.chain(by_robot.into_iter().map(line)).collect()
 }
 

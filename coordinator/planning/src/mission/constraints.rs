@@ -1,4 +1,4 @@
-//! The deadlines, earliest times, invariants and preferences of a mission.
+//! The deadlines, earliest times and invariants of a mission.
 
 use std::fmt;
 
@@ -16,8 +16,6 @@ pub enum MissionConstraint {
     NotBefore { time: f64, goal: Condition },
     /// No step makes this false.
     Always { condition: Condition },
-    /// A preference of the problem that is planned for, and may be given up.
-    Preference { name: String, constraint: Formula },
 }
 
 impl MissionConstraint {
@@ -26,9 +24,6 @@ impl MissionConstraint {
             Self::Within { time, goal } => Formula::Is(Constraint::Within(time, goal)),
             Self::NotBefore { time, goal } => Formula::Is(Constraint::HoldDuring(0.0, time, not(goal))),
             Self::Always { condition } => Formula::Is(Constraint::Always(condition)),
-            Self::Preference { name, constraint } => {
-                Formula::Preference(name.as_str().into(), Box::new(constraint))
-            }
         }
     }
 }

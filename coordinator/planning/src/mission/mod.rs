@@ -90,6 +90,7 @@ impl MissionSpec {
             goal: ScoreGoal { groups: conjuncts.into_iter().map(group).collect() },
             assumptions: Vec::new(),
             bans: Vec::new(),
+            preferences: Vec::new(),
             extent: understand::Extent::default(),
         }
     }

@@ -1,39 +1,32 @@
 //! Preferred goals are planned for like any other, but the outcome does not depend on them.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::ast::Condition;
 use lamma_pddl::{Formula, Name, all};
 
-use super::bans::{Ban, preferences};
-use super::constraints::MissionConstraint;
-use super::understand::MissionSpec;
+use super::understand::{MissionSpec, Subgoal};
 
 impl MissionSpec {
     /// The same mission, judged by `required` alone. The rest of its goals are those of the preferences.
     pub fn preferring(mut self, required: &Condition, preferences: &[(Name, Formula)]) -> Self {
         self.goal = MissionSpec::of_goal(required).goal;
-        for (name, formula) in preferences {
-            let preference =
-                MissionConstraint::Preference { name: name.to_string(), constraint: formula.clone() };
-            self.bans.push(Ban::from(preference));
-        }
+        self.preferences = preferences.to_vec();
         self
     }
 
-    /// The same mission with only its required goals. `None` if it has no others.
-    pub fn without_preferences(&self) -> Option<Self> {
-        let goals =
-            Vec::from_iter(preferences(&self.bans).into_iter().filter_map(|(_, formula)| formula.as_goal()));
-        let required = self.goal.joint();
-        let is_optional = |part: &Condition| {
-            !required.conjuncts().contains(&part) && goals.iter().any(|kept| kept.conjuncts().contains(&part))
-        };
-        let mut rest = self.clone();
-        for subgoal in
-            rest.subgoals.iter_mut().filter(|subgoal| subgoal.goal.conjuncts().into_iter().any(is_optional))
-        {
-            subgoal.goal =
-                all(subgoal.goal.conjuncts().into_iter().filter(|part| !is_optional(part)).cloned());
+    /// Removes from some of its sub-goals what only the preferences ask for.
+    pub fn drop_preferred(&self, subgoals: &mut [Subgoal]) {
+        let preferred = Vec::from_iter(self.preferences.iter().filter_map(|(_, formula)| formula.as_goal()));
+        let mut optional = BTreeSet::from_iter(preferred.iter().flat_map(Condition::conjuncts));
+        for required in self.goal.joint().conjuncts() {
+            optional.remove(required);
         }
-        (rest != *self).then_some(rest)
+        for subgoal in subgoals {
+            let parts = subgoal.goal.conjuncts();
+            if parts.iter().any(|part| optional.contains(part)) {
+                subgoal.goal = all(parts.into_iter().filter(|part| !optional.contains(part)).cloned());
+            }
+        }
     }
 }

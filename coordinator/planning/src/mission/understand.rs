@@ -40,10 +40,10 @@ pub struct Subgoal {
     /// Words of the instruction that speak of it, where they are known.
     #[serde(default)]
     pub words: Vec<String>,
+    /// The robot whose final place it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub final_place: Option<Name>,
 }
-
-/// The id of a final place is this, and then its robot's name.
-const FINAL_PLACE: &str = "end-";
 
 impl Subgoal {
     /// One that lasts, waits for no other, and is open to any robot.
@@ -57,12 +57,8 @@ impl Subgoal {
             advice: Vec::new(),
             meant_for: Vec::new(),
             words: Vec::new(),
+            final_place: None,
         }
-    }
-
-    /// The robot whose final place it is. Such a sub-goal is no job.
-    pub fn final_place_of(&self) -> Option<&str> {
-        self.id.strip_prefix(FINAL_PLACE)
     }
 }
 
@@ -73,6 +69,13 @@ pub struct GoalItem {
     pub text: String,
     /// In PDDL, closed.
     pub condition: Condition,
+}
+
+impl GoalItem {
+    /// False if its text is only its PDDL.
+    pub fn is_in_words(&self) -> bool {
+        !self.text.starts_with('(')
+    }
 }
 
 /// Facts that speak of the same objects.
@@ -125,6 +128,8 @@ pub struct MissionSpec {
     /// What was taken for granted.
     pub assumptions: Vec<Note>,
     pub bans: Vec<Ban>,
+    /// The problem's preferences that are planned for, each with its name. The sub-goals have those about the last state too.
+    pub preferences: Vec<(Name, Formula)>,
     /// Empty unless the mission comes from an instruction to a standing team.
     pub extent: Extent,
 }
@@ -152,7 +157,8 @@ impl MissionSpec {
             }
         }
         for (robot, goal) in places.iter().filter(|(robot, _)| !placed.contains(*robot)) {
-            self.subgoals.push(Subgoal::new(format!("{FINAL_PLACE}{robot}"), goal.to_string(), goal.clone()));
+            let subgoal = Subgoal::new(format!("end-{robot}"), goal.to_string(), goal.clone());
+            self.subgoals.push(Subgoal { final_place: Some(robot.clone()), ..subgoal });
         }
     }
 
@@ -224,6 +230,7 @@ impl MissionSpec {
             advice,
             meant_for,
             words: all_of(|s| &s.words),
+            final_place: None,
         };
         MissionSpec { subgoals: vec![whole], ..self }
     }

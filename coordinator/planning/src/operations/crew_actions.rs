@@ -13,7 +13,7 @@ use lamma_structure::{Binding, fillers, requirements};
 
 use super::analysis::Goal;
 use crate::plan::model::Model;
-use crate::plan::prerequisites::is_possible;
+use crate::plan::prerequisites::{bindings_achieving, is_possible};
 
 /// With more robot parameters, each has a robot of its own. Four can be shared out in 15 ways, and five in 52.
 const MOST_SHARED: usize = 4;
@@ -153,26 +153,7 @@ impl CrewAction<'_> {
 /// For each effect of an action that can be the first fact of a goal: the values that this gives the parameters.
 pub(super) fn bindings_for(action: &Action, goal: &Goal) -> Vec<Binding> {
     let Some(wanted) = requirements(&goal.lot.ground).into_iter().next() else { return Vec::new() };
-    let mut all = Vec::new();
-    for effect in action.effect.leaves() {
-        let atom = match effect {
-            Effect::Add(atom) if wanted.holds => atom,
-            Effect::Delete(atom) if !wanted.holds => atom,
-            _ => continue,
-        };
-        let mut binding = vec![None; action.params.len()];
-        let fits = |(term, object): (&Term, &Name)| match term {
-            Term::Constant(constant) => constant == object,
-            Term::Variable(variable) => {
-                let position = action.params.iter().position(|param| param.name == *variable);
-                position.is_none_or(|at| binding[at].get_or_insert_with(|| object.clone()) == object)
-            }
-        };
-        if atom.predicate == wanted.atom.predicate && atom.args.iter().zip(&wanted.atom.args).all(fits) {
-            all.push(binding);
-        }
-    }
-    all
+    bindings_achieving(action, &wanted.atom, wanted.holds)
 }
 
 /// Whether some action can reach a goal, and each that does takes several robots.

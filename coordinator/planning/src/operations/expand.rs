@@ -4,7 +4,7 @@
 //! *frame* holds the deadlines, and the robots' start times and final places. The schedule becomes each robot's *stops*
 //! (work at a place), and the router or the shortest ways give the moves between them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_pddl::Name;
@@ -171,6 +171,28 @@ pub(crate) fn solve(
     // If a job uses an action that fits no recognised pattern, that action is reported as the root cause.
     let acts = catalogue.recipes.iter().flatten().flat_map(|recipe| recipe.chain.acts());
     best.ok_or_else(|| catalogue.analysis.unfit_among(acts.map(|act| &act.action)).unwrap_or(failure))
+}
+
+/// For each of these jobs: whether the scheduler finds room for it if there are no others. Empty if it cannot tell.
+pub(crate) fn fit_alone(
+    catalogue: &mut Catalogue<'_>,
+    frame: &Frame,
+    jobs: &[JobId],
+) -> BTreeMap<JobId, bool> {
+    if jobs.is_empty() {
+        return BTreeMap::new();
+    }
+    let Catalogue { analysis, recipes, paths, .. } = catalogue;
+    let settings = Settings {
+        keeps_routes: false,
+        moves_jobs: false,
+        keeps_reserve: true,
+        interleaves: true,
+        counts_turns: false,
+    };
+    let verdicts =
+        lamma_schedule::fit_alone(&translate(analysis, recipes, paths, frame, settings).problem, jobs);
+    jobs.iter().copied().zip(verdicts.unwrap_or_default()).collect()
 }
 
 /// The best solution of so many schedules. The first failure ends the series.

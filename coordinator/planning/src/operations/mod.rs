@@ -42,7 +42,7 @@ pub(crate) use analysis::{Analysis, Goal, robot, world};
 pub(crate) use catalogue::{Catalogue, Confirmation};
 pub(crate) use chain::Chain;
 pub(crate) use crew_actions::{crew_actions, needs_crew};
-pub(crate) use expand::{Budget, Solution, solve};
+pub(crate) use expand::{Budget, Solution, fit_alone, solve};
 pub use offers::{Errand, Offer, Stage};
 pub(crate) use outline::Excerpt;
 pub(crate) use problem::{Frame, time_weights};

@@ -48,8 +48,7 @@ pub fn plan<'a>(
         match (strict, plan_under(Request { time, ..written }, &relaxed, exchange, cancel).await) {
             (Ok(mut strict), Ok(loose)) if strict.left_out.len() <= loose.left_out.len() => {
                 for part in &mut strict.left_out {
-                    if let Some(proof) = loose.left_out.iter().find(|it| it.proved && it.facts == part.facts)
-                    {
+                    if let Some(proof) = loose.left_out.iter().find(|it| it.proved && it.name == part.name) {
                         part.clone_from(proof);
                     }
                 }
@@ -141,7 +140,7 @@ async fn attempt(
         };
     for part in &mut planned.left_out {
         part.proved &= is_exact;
-        part.why = hinted.explain(&part.why);
+        part.reword(|why| hinted.explain(why));
     }
     for declined in &mut planned.declined {
         declined.reason = hinted.compiled.in_users_terms(&declined.reason);

@@ -5,18 +5,19 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lamma_planner::GroundAct;
+use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::StepIndex;
 
 use crate::allocators::report::Report;
 use crate::bidding::market::Market;
+use crate::jobs::Cause;
 use crate::mission::result::{Declined, Origin};
 use crate::plan::Plan;
 use crate::plan::allocation::{Allocation, AllocationRule, PackageSpec};
 use crate::plan::award::{Award, MODELS_CHOICE};
 use crate::plan::inability;
+use crate::plan::left_out::LeftOut;
 use crate::plan::lots::Lot;
-use crate::plan::request::LeftOut;
 use crate::plan::request::Planned;
 use crate::plan::team_plan::{PackageEnd, TeamPlan, ground_act};
 
@@ -80,12 +81,9 @@ impl Market<'_> {
         let ends = self.ends(&plan);
         let Plan { schedule, end, origin, .. } = plan;
         let plan = TeamPlan { ends, ..schedule };
-        let mut left_out = Vec::new();
-        for (lot, part) in self.task.left_out.iter().map(|(&lot, part)| (&self.task.lots[lot], part)) {
-            let facts = lot.goal.conjuncts().into_iter().map(ToString::to_string).collect();
-            left_out.push(LeftOut { facts, is_optional: self.task.worth(lot).is_optional, ..part.clone() });
-        }
-        let withheld = |&lot: &usize| Some((self.task.lots[lot].goal.to_string(), self.withheld(lot)?));
+        let left_out =
+            self.task.left_out.iter().map(|(&lot, part)| self.completed(lot, part, &end)).collect();
+        let withheld = |&lot: &usize| Some((self.task.lots[lot].goal.clone(), self.withheld(lot)?));
         Planned {
             withheld: self.task.left_out.keys().filter_map(withheld).collect(),
             plan,
@@ -100,6 +98,28 @@ impl Market<'_> {
             has_traffic: report.has_traffic,
             allocator: report.allocator,
             declined,
+        }
+    }
+
+    /// A lot that is left out, with a cause for each of its facts that the plan misses.
+    fn completed(&self, lot: usize, part: &LeftOut, end: &WorldState) -> LeftOut {
+        let (lot, interpreter) = (&self.task.lots[lot], &self.model.interpreter);
+        let mut facts = part.facts.clone();
+        // The cause of a lot whose facts have their own is that of the first, and says nothing about the others.
+        let common = if facts.is_empty() { part.cause.clone() } else { Cause::NoPlan };
+        for goal in
+            lot.goal.conjuncts().into_iter().filter(|goal| part.facts.iter().all(|(own, _)| own != *goal))
+        {
+            if !interpreter.ground_condition(goal).is_ok_and(|ground| interpreter.holds(end, &ground)) {
+                facts.push((goal.clone(), common.clone()));
+            }
+        }
+        LeftOut {
+            facts,
+            name: self.task.job_name(lot),
+            subgoal: self.request.subgoals[lot.subgoal].id.clone(),
+            is_optional: self.task.worth(lot).is_optional,
+            ..part.clone()
         }
     }
 

@@ -5,6 +5,7 @@ mod constrained;
 mod delays;
 mod explain;
 mod on_request;
+mod overlaps;
 mod recharging;
 mod replanning;
 mod resume;
@@ -20,21 +21,21 @@ use std::sync::atomic::AtomicBool;
 use lamma_planner::Countdown;
 use lamma_structure::ALLOW_OVERLAPS;
 
-use crate::bidding::exchange::{Course, Exchange, Stage};
-use crate::bidding::local::OUT_OF_TIME;
-use crate::bidding::market::Market;
-use crate::bidding::stage_log::{StageEntry, StageTimer};
 use crate::allocators::allocator::Allocator;
+use crate::allocators::attempts::{Attempts, Failure, Sold};
+use crate::allocators::insertion::{Insertion, value};
 use crate::allocators::joint::JointSearch;
 use crate::allocators::report::Report;
 use crate::allocators::scheduler::Scheduler;
 use crate::allocators::sequential::allocator::{CarefulAuction, SequentialAuction, give_up_late_lots};
-use crate::allocators::attempts::{Attempts, Failure, Sold};
-use crate::improvers::improver::{Grounding, Improvement, Improver, LocalSearch};
-use crate::allocators::insertion::{Insertion, value};
-use crate::improvers::reinsertion::{self, Reinsertion};
-use crate::improvers::prospects::Prospects;
+use crate::bidding::exchange::{Course, Exchange, Stage};
+use crate::bidding::local::OUT_OF_TIME;
+use crate::bidding::market::Market;
+use crate::bidding::stage_log::{StageEntry, StageTimer};
 use crate::conduct::restore::Unrestored;
+use crate::improvers::improver::{Grounding, Improvement, Improver, LocalSearch};
+use crate::improvers::prospects::Prospects;
+use crate::improvers::reinsertion::{self, Reinsertion};
 use crate::mission::bans::Ban;
 use crate::mission::result::Declined;
 use crate::operations::stranding;
@@ -76,6 +77,14 @@ fn plan<'a>(
     Box::pin(async move {
         let countdown = Countdown::from(request.time);
         let mut planned = allocate_and_improve(request, Search::Full, exchange, cancel).await?;
+        if let Some(mut all) = overlaps::with_all_goals_required(request, &planned) {
+            all.time = countdown.left().map_or(request.time, |left| left / 2);
+            if let Ok(whole) = allocate_and_improve(&all, Search::Full, exchange, cancel).await
+                && overlaps::is_cheaper(request, &whole, &planned)
+            {
+                planned = whole;
+            }
+        }
         if let Some(mut other) = tidy::with_other_robots(request, &planned) {
             other.time = countdown.left().map_or(request.time, |left| left / 2);
             let tidier = allocate_and_improve(&other, Search::OneAttempt, exchange, cancel).await.ok();

@@ -8,6 +8,7 @@ use lamma_planner::Countdown;
 use super::sparing;
 use crate::bidding::exchange::{Course, Exchange};
 use crate::bidding::local::with_local_bids;
+use crate::jobs::Cause;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::cut_short::CutShort;
 use crate::plan::request::{Planned, Request, Scope};
@@ -27,18 +28,24 @@ pub fn plan<'a>(
         }
         let countdown = Countdown::from(request.time);
         let mut planned = sparing::plan(request.clone(), exchange, cancel).await;
-        let reason = match &mut planned {
-            Err(NoAllocation::Infeasible(why)) => Some(why),
-            Ok(planned) => planned.left_out.iter_mut().find(|part| part.proved).map(|part| &mut part.why),
-            Err(NoAllocation::GaveUp(_) | NoAllocation::NotThisWay(_)) => None,
+        let is_refuted = match &planned {
+            Err(refusal) => matches!(refusal, NoAllocation::Infeasible(_)),
+            Ok(planned) => planned.left_out.iter().any(|part| part.proved),
         };
-        if let Some(reason) = reason {
-            let time = countdown.left().map_or(request.time, |left| left / 2);
-            if let Some(step) = step_that_would_help(Request { time, ..request }, cancel) {
-                *reason = format!(
-                    "the goal cannot be reached without a step such as {step}, which this world allows only when a goal \
+        let time = countdown.left().map_or(request.time, |left| left / 2);
+        if is_refuted && let Some(step) = step_that_would_help(Request { time, ..request }, cancel) {
+            let text = format!(
+                "the goal cannot be reached without a step such as {step}, which this world allows only when a goal \
                  asks for its effect"
-                );
+            );
+            match &mut planned {
+                Ok(planned) => {
+                    let first = planned.left_out.iter_mut().find(|part| part.proved);
+                    first
+                        .into_iter()
+                        .for_each(|part| part.set_cause(&Cause::Explained { text: text.clone() }));
+                }
+                Err(refusal) => *refusal = NoAllocation::Infeasible(text),
             }
         }
         planned

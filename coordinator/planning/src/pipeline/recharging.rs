@@ -7,9 +7,9 @@ use lamma_planner::Countdown;
 use lamma_structure::energy::EnergyPolicy;
 
 use super::allocate;
+use crate::allocators::attempts::Attempts;
 use crate::allocators::report::Report;
 use crate::bidding::market::Market;
-use crate::allocators::attempts::Attempts;
 use crate::mission::bans::Ban;
 use crate::operations::{Analysis, stranding};
 use crate::plan::Plan;

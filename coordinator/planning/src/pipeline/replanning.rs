@@ -10,11 +10,11 @@ use lamma_planner::Countdown;
 
 use super::concern::{self, work_steps};
 use super::{allocators, improve};
-use crate::bidding::market::Market;
-use crate::bidding::stage_log::{StageEntry, StageTimer};
 use crate::allocators::attempts::{Attempts, Sold};
 use crate::allocators::insertion::{to_beat, value};
 use crate::allocators::report::{Report, ScheduleReport, Shape};
+use crate::bidding::market::Market;
+use crate::bidding::stage_log::{StageEntry, StageTimer};
 use crate::improvers::reinsertion::time_left;
 use crate::operations::stranding;
 use crate::plan::Plan;
@@ -121,7 +121,8 @@ async fn search<'a>(quick: &Sold<'a>, afresh: &'a Request) -> Option<Sold<'a>> {
         // The lots that the quick repair has passed over are not offered again.
         let is_project = quick.report.is_scheduled_as(Shape::Project);
         let shape = if is_project { Shape::Project } else { Shape::Other };
-        let schedule = quick.report.schedule.is_some().then(|| ScheduleReport { shape, ..ScheduleReport::default() });
+        let schedule =
+            quick.report.schedule.is_some().then(|| ScheduleReport { shape, ..ScheduleReport::default() });
         let report = Report { schedule, unscheduled: None, ..quick.report.clone() };
         Sold { market: attempts.market(), plan: quick.plan.clone(), report }
     });

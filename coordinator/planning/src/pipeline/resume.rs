@@ -3,8 +3,8 @@
 
 use lamma_timeline::PlannedStep;
 
-use crate::allocators::report::Report;
 use crate::allocators::attempts::{Attempts, Sold};
+use crate::allocators::report::Report;
 use crate::mission::result::Origin;
 use crate::plan::Plan;
 use crate::plan::draft::Draft;

@@ -106,7 +106,7 @@ fn without_false_proofs(
             planned.allocation.lower_bound = 0.0;
             for part in &mut planned.left_out {
                 part.proved = false;
-                part.why = explained(&part.why);
+                part.reword(explained);
             }
             Ok(planned)
         }
@@ -276,7 +276,7 @@ impl Search<'_> {
             uncertainty: None,
             ..self.request.clone()
         };
-        request.bans.retain(|ban| !ban.is_preference() && !ban.is_deadline());
+        request.bans.retain(|ban| !ban.is_deadline());
         if let Some(restore) = &mut request.restore {
             let asked = Asked::in_state(&self.request.subgoals, self.interpreter, &self.request.state);
             let roles = Roles::of(&self.request.team.domain);

@@ -7,8 +7,8 @@ use lamma_pddl::ast::Condition;
 use lamma_planner::GroundAct;
 use serde::{Deserialize, Serialize};
 
+use crate::jobs::index::JobIndex;
 use crate::plan::award::Award;
-use crate::plan::job_index::JobIndex;
 use crate::team::Team;
 
 /// How finely sub-tasks are cut before they are given out. The coarser cuts are what remains when a finer one

@@ -30,6 +30,7 @@ pub(crate) fn sort(request: &mut Request) -> Option<Numbering> {
     let numbering = Numbering { members: sort_team(request), subgoals: sort_goal(request) };
     let (member, subgoal) = (inverse(&numbering.members), inverse(&numbering.subgoals));
     renumber(&mut request.available, &member);
+    request.lost = request.lost.iter().map(|&lost| member[lost]).collect();
     request.excluded = request.excluded.iter().map(|&(part, robot)| (subgoal[part], member[robot])).collect();
     request.delays = with_keys(std::mem::take(&mut request.delays), &member);
     request.busy_for = with_keys(std::mem::take(&mut request.busy_for), &member);

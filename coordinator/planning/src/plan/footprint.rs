@@ -108,6 +108,7 @@ mod tests {
                 advice: Vec::new(),
                 meant_for: Vec::new(),
                 words: Vec::new(),
+                final_place: None,
             };
             (subgoal, lot)
         };

@@ -9,8 +9,8 @@ use lamma_planner::GroundAct;
 use lamma_protocol::record::Unable;
 use lamma_structure::{fillers, written};
 
-use super::job_index::{ground, value};
 use super::model::Model;
+use crate::jobs::index::{ground, value};
 
 /// What keeps a robot out of a step for good.
 enum Obstacle {

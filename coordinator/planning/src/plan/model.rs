@@ -19,11 +19,12 @@ use lamma_structure::{Objective, Statics, fillers};
 
 use super::availability::Pending;
 use super::derived::inline_in_moves;
-use super::job_index::JobIndex;
 use super::numbering::{Map, Numbering};
 use super::request::{Request, RunningStep};
 use super::resource::Occupation;
 use super::time_limit::TimeLimit;
+use crate::jobs::Need;
+use crate::jobs::index::{JobIndex, only_fact};
 use crate::mission::bans::{Ban, restrict};
 use crate::mission::patterns::among;
 use crate::team::Team;
@@ -74,7 +75,7 @@ pub struct Model {
     /// The facts that have a reward, if the task's preferences are all of that form.
     pub rewards: BTreeMap<GroundAtom, f64>,
     /// Computed on demand, from the task without hints.
-    pub(super) jobs: OnceLock<JobIndex>,
+    pub(super) index: OnceLock<JobIndex>,
     pub(super) numbering: Numbering,
     members: Map<Name, usize>,
     actions: Mutex<Map<GroundAct, Arc<GroundAction>>>,
@@ -145,8 +146,8 @@ impl Model {
         let has_metric = objective.as_ref().is_ok_and(|objective| !objective.is_makespan());
         Ok(Model {
             pending: OnceLock::new(),
-            rewards: request.constraints.rewards(&timing),
-            jobs: OnceLock::new(),
+            rewards: scheduled_rewards(request),
+            index: OnceLock::new(),
             paces: slow.map(|(&member, delay)| (member, delay.pace)).collect(),
             minimises_service: request.minimises_service && !has_metric,
             interpreter: if is_rewritten { team.interpreter()? } else { plain },
@@ -278,6 +279,16 @@ impl Model {
         whole.values.extend(state.values.clone());
         whole
     }
+}
+
+/// The optional facts with their rewards. Empty unless the scheduler chooses among them.
+fn scheduled_rewards(request: &Request) -> BTreeMap<GroundAtom, f64> {
+    let constraints = &request.constraints;
+    if constraints.optional.is_empty() || !constraints.task.has_scheduled_rewards(&request.timing) {
+        return BTreeMap::new();
+    }
+    let planned = request.jobs.iter().filter(|(_, job)| job.need == Need::Optional && job.subgoal.is_some());
+    planned.filter_map(|(_, job)| Some((only_fact(&job.goal)?, job.reward?))).collect()
 }
 
 /// The predicates that preconditions only ever require to be false: such a window opens when its fact ceases to hold.

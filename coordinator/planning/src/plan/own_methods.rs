@@ -1,5 +1,6 @@
 //! The user's own allocator and planners, as far as the coordinator knows them.
 
+use crate::jobs::Cause;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
@@ -128,13 +129,10 @@ pub enum Withheld {
 }
 
 impl Withheld {
-    /// Why a job with this goal is left out.
-    pub fn reason(self, goal: &str) -> String {
+    pub(crate) fn cause(self) -> Cause {
         match self {
-            Withheld::Deferred => {
-                format!("the allocator has deferred {goal}, and no remaining event will trigger a new offer")
-            }
-            Withheld::Declined => format!("the allocator has declined {goal}"),
+            Withheld::Deferred => Cause::Deferred,
+            Withheld::Declined => Cause::Declined,
         }
     }
 }

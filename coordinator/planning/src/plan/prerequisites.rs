@@ -193,6 +193,30 @@ impl<'a> Prerequisites<'a> {
     }
 }
 
+/// For each effect of an action that can give a fact this truth: the values that this gives the parameters.
+pub(crate) fn bindings_achieving(action: &Action, fact: &GroundAtom, holds: bool) -> Vec<Pattern> {
+    let mut all = Vec::new();
+    for effect in action.effect.leaves() {
+        let atom = match effect {
+            Effect::Add(atom) if holds => atom,
+            Effect::Delete(atom) if !holds => atom,
+            _ => continue,
+        };
+        let mut binding = vec![None; action.params.len()];
+        let fits = |(term, object): (&Term, &Name)| match term {
+            Term::Constant(constant) => constant == object,
+            Term::Variable(variable) => {
+                let position = action.params.iter().position(|param| param.name == *variable);
+                position.is_none_or(|at| binding[at].get_or_insert_with(|| object.clone()) == object)
+            }
+        };
+        if atom.predicate == fact.predicate && atom.args.iter().zip(&fact.args).all(fits) {
+            all.push(binding);
+        }
+    }
+    all
+}
+
 /// Whether types and static facts allow an action with these values of its parameters.
 pub(crate) fn is_possible(model: &Model, action: &Action, values: &[Option<Name>]) -> bool {
     let mut bound = Bound::new();

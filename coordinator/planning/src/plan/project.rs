@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::{GroundCondition, Literal, WorldState};
 
-use super::job_index::only_fact;
 use super::lots::Lot;
 use super::model::Model;
 use super::prerequisites::{Prerequisites, literals_of};
 use super::task::DecomposedTask;
+use crate::jobs::index::only_fact;
 use crate::mission::understand::Subgoal;
 
 /// For each lot, the lots that must be reached before it. Empty if there is no such order.

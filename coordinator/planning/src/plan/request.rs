@@ -13,8 +13,9 @@ use lamma_protocol::record::Awarded;
 use lamma_structure::energy::EnergyPolicy;
 use serde::{Deserialize, Serialize};
 
-use super::job_index::only_fact;
+use super::left_out::LeftOut;
 use crate::conduct::restore::{Restore, Unrestored};
+use crate::jobs::{JobId, Jobs};
 use crate::mission::bans::Ban;
 use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
@@ -46,6 +47,9 @@ pub struct Request {
     /// In a world with hidden state: what that state only assumes.
     pub uncertainty: Option<Arc<Uncertainty>>,
     pub subgoals: Vec<Subgoal>,
+    /// The mission's table of jobs, and those of them that earlier plans have left out. Their causes are known.
+    pub jobs: Arc<Jobs>,
+    pub given_up: BTreeSet<JobId>,
     pub bans: Vec<Ban>,
     /// Those of the bans that come from the world's `[on_request]`.
     pub on_request: Vec<Ban>,
@@ -96,7 +100,7 @@ pub struct Request {
     pub allocator: Option<Arc<dyn OwnAllocator>>,
     /// Whether it may defer and decline jobs, and the goals that it has declined before.
     pub may_withhold: bool,
-    pub declined_goals: BTreeSet<String>,
+    pub declined_goals: BTreeSet<Condition>,
     /// Whether some robots bid with the user's planner. The plan then consists of whole bids.
     pub has_own_planner: bool,
     /// The finest decomposition that is tried.
@@ -129,6 +133,8 @@ impl Request {
             now: 0.0,
             uncertainty: None,
             subgoals: Vec::new(),
+            jobs: Arc::default(),
+            given_up: BTreeSet::new(),
             bans: Vec::new(),
             on_request: Vec::new(),
             restore: None,
@@ -223,21 +229,6 @@ pub struct ActiveConstraints {
     pub preferred: Vec<(Name, Formula)>,
     /// The preferences among the sub-goals, each with what missing it adds to the metric.
     pub optional: Vec<(Condition, f64)>,
-}
-
-impl ActiveConstraints {
-    /// The optional facts with their rewards. Empty unless the scheduler chooses among them.
-    pub(crate) fn rewards(&self, timing: &Timing) -> BTreeMap<GroundAtom, f64> {
-        let mut rewards = BTreeMap::new();
-        if !self.optional.is_empty() && self.task.has_scheduled_rewards(timing) {
-            for (fact, price) in
-                self.optional.iter().filter_map(|(goal, price)| Some((only_fact(goal)?, price)))
-            {
-                *rewards.entry(fact).or_default() += price;
-            }
-        }
-        rewards
-    }
 }
 
 /// What the hints have added to a request: the preconditions, effects and goals that are compiled from constraints.
@@ -356,43 +347,11 @@ pub struct Planned {
     /// Whether the scheduler has chosen what is left out, so that no required job has given way to an optional one.
     pub has_chosen: bool,
     /// The goals of those of them that the user's allocator has given to no robot.
-    pub withheld: Vec<(String, Withheld)>,
+    pub withheld: Vec<(Condition, Withheld)>,
     pub unrestored: Vec<Unrestored>,
     /// Whether robots can be in each other's way, and were routed.
     pub has_traffic: bool,
     /// What made the first plan, and why the allocators before it did not.
     pub allocator: &'static str,
     pub declined: Vec<Declined>,
-}
-
-/// A part of the goal that the plan does not reach.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct LeftOut {
-    pub why: String,
-    /// Whether it is proved that no plan reaches the whole goal.
-    pub proved: bool,
-    /// Its facts, and whether the goal is reached without it. The auction enters both when it is done.
-    #[serde(default)]
-    pub facts: Vec<String>,
-    #[serde(default)]
-    pub is_optional: bool,
-}
-
-impl LeftOut {
-    pub(crate) fn new(why: String, proved: bool) -> Self {
-        LeftOut { why, proved, ..LeftOut::default() }
-    }
-
-    /// Why a run does not begin that would miss these required jobs, and what to do about it.
-    pub fn refusal(missed: &[&LeftOut]) -> String {
-        let first = missed.iter().find(|it| it.proved).or(missed.first()).map_or("", |it| &it.why);
-        let others = match missed.len() {
-            0 | 1 => String::new(),
-            2 => ", and 1 more job does not fit".to_owned(),
-            count => format!(", and {} more jobs do not fit", count - 1),
-        };
-        format!(
-            "{first}{others}. Pass --best-effort to do the jobs that fit, or make jobs optional with a `reward`"
-        )
-    }
 }

@@ -9,11 +9,14 @@ use lamma_schedule::Worth;
 
 use super::allocation::AllocationRule;
 use super::draft::Draft;
-use super::job_index::{Deadline, JobIndex, only_fact};
+use super::left_out::LeftOut;
 use super::lots::Lot;
 use super::model::Model;
-use super::request::{LeftOut, Request};
+use super::request::Request;
 use super::trace::Trace;
+use crate::jobs::index::{Deadline, JobIndex, only_fact, only_literal};
+use crate::jobs::listed;
+use lamma_pddl::ast::Condition;
 
 /// A planning request whose goal is decomposed into lots.
 #[derive(Clone)]
@@ -65,8 +68,16 @@ impl<'a> DecomposedTask<'a> {
         Lot::all(self.lasting().map(|lot| &self.lots[lot]))
     }
 
-    /// A lot in words: its sub-goal's, unless that has other lots.
+    /// A lot in words: its sub-goal's, unless that has other lots. In a site, it is the names of its jobs.
     pub fn text(&self, lot: &Lot) -> String {
+        if self.request.jobs.is_site() {
+            return listed(
+                lot.goal
+                    .conjuncts()
+                    .into_iter()
+                    .map(|part| self.name_of(part).unwrap_or_else(|| part.to_string())),
+            );
+        }
         let text = &self.request.subgoals[lot.subgoal].text;
         match self.lots.iter().filter(|other| other.subgoal == lot.subgoal).count() {
             1 => format!("\"{text}\""),
@@ -74,20 +85,28 @@ impl<'a> DecomposedTask<'a> {
         }
     }
 
-    pub(crate) fn jobs(&self) -> &JobIndex {
+    pub(crate) fn index(&self) -> &JobIndex {
         let written = self.request.written();
-        self.model.jobs.get_or_init(|| JobIndex::new(&written.team, &written.timing))
+        self.model.index.get_or_init(|| JobIndex::new(&written.team, &written.timing))
     }
 
     /// What people call a lot's job.
     pub(crate) fn job_name(&self, lot: &Lot) -> String {
-        only_fact(&lot.goal).map_or_else(|| self.text(lot), |fact| self.jobs().name(&fact))
+        self.name_of(&lot.goal).unwrap_or_else(|| self.text(lot))
+    }
+
+    /// An implied job has no row in the table.
+    fn name_of(&self, goal: &Condition) -> Option<String> {
+        let jobs = &self.request.jobs;
+        jobs.find(goal)
+            .map(|job| jobs[job].name.clone())
+            .or_else(|| Some(self.index().name(&only_literal(goal)?)))
     }
 
     /// The deadline of a lot that is one fact.
     pub(crate) fn deadline(&self, lot: &Lot) -> Option<Deadline> {
         let fact = only_fact(&lot.goal).filter(|_| !self.model.timing.literals.is_empty())?;
-        self.jobs().deadline(&fact, &self.request.state, self.request.now)
+        self.index().deadline(&fact, &self.request.state, self.request.now)
     }
 
     pub(crate) fn worth(&self, lot: &Lot) -> Worth {

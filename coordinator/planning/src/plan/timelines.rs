@@ -13,14 +13,15 @@ use lamma_timeline::{Goal, Pending, PlannedStep, Prices, Robot};
 use super::Plan;
 use super::access::{Accesses, Resource, reads};
 use super::draft::Draft;
+use super::left_out::LeftOut;
 use super::lots::Lot;
 use super::milestone;
 use super::pending::pending;
-use super::request::LeftOut;
 use super::running;
 use super::task::DecomposedTask;
 use super::timed::{TimedTask, dispatch};
 use super::trace::Trace;
+use crate::jobs::Cause;
 use crate::mission::result::Origin;
 
 const OUT_OF_ORDER: &str = "the parts of the mission are not completed in the required order";
@@ -239,10 +240,7 @@ impl DecomposedTask<'_> {
 
     fn leave_out_missed(&mut self, end: &WorldState) {
         let missed = self.lasting().filter(|&lot| !self.lots[lot].holds(self.model, end));
-        let why = |lot: usize| {
-            format!("{} is a preference, but it does not fit or is not worth its cost", self.lots[lot].goal)
-        };
-        let missed = BTreeMap::from_iter(missed.map(|lot| (lot, LeftOut::new(why(lot), false))));
+        let missed = BTreeMap::from_iter(missed.map(|lot| (lot, LeftOut::new(Cause::NotWorthIt, false))));
         self.left_out.extend(missed);
     }
 }

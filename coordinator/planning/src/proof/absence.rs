@@ -13,13 +13,11 @@ use lamma_structure::fillers;
 
 use super::minimal_subset::minimal_subset;
 use super::unreachable::has_relaxed_plan;
+use crate::jobs::listed;
 use crate::plan::focus::Focus;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
 use crate::team::skill_predicate;
-
-/// So many robots are named in a reason.
-const MOST_NAMED: usize = 3;
 
 /// A goal that the available robots cannot reach.
 pub(super) struct Absence<'a> {
@@ -209,18 +207,6 @@ impl Absence<'_> {
     }
 
     fn names(&self, robots: &[usize]) -> String {
-        listed(robots.iter().map(|&robot| self.model.name(robot).to_string()).collect())
-    }
-}
-
-/// `a, b, c and 4 more`
-fn listed(mut items: Vec<String>) -> String {
-    if items.len() > MOST_NAMED + 1 {
-        let rest = items.split_off(MOST_NAMED).len();
-        items.push(format!("{rest} more"));
-    }
-    match items.split_last() {
-        Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
-        _ => items.concat(),
+        listed(robots.iter().map(|&robot| self.model.name(robot)))
     }
 }

@@ -17,10 +17,11 @@ use super::mutex::conflict;
 use super::reason::{Failed, Obstacles, why_infeasible};
 use super::reversal;
 use super::unreachable::are_unreachable;
+use crate::jobs::Cause;
 use crate::plan::focus::Focus;
-use crate::plan::project::{Division, project_jobs};
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
+use crate::plan::project::{Division, project_jobs};
 use crate::plan::request::Request;
 use crate::plan::task::DecomposedTask;
 
@@ -117,7 +118,8 @@ impl Prover<'_> {
         let lots = self.lasting_lots();
         let verdicts = self.are_unreachable(&lots);
         lots.into_iter().zip(verdicts).find_map(|(lot, is_unreachable)| {
-            self.overdue(lot).or_else(|| self.refute_relaxed(lot, is_unreachable))
+            let overdue = self.overdue(lot).map(|cause| self.task.in_words(lot, &cause));
+            overdue.or_else(|| self.refute_relaxed(lot, is_unreachable))
         })
     }
 
@@ -131,8 +133,10 @@ impl Prover<'_> {
     }
 
     /// Why the lot is unreachable, if the relaxation shows that it is.
-    pub(crate) fn refute_quickly(&self, lot: &Lot) -> Option<String> {
-        self.overdue(lot).or_else(|| self.refute_relaxed(lot, self.are_unreachable(&[lot])[0]))
+    pub(crate) fn refute_quickly(&self, lot: &Lot) -> Option<Cause> {
+        let explained =
+            || Some(Cause::Explained { text: self.refute_relaxed(lot, self.are_unreachable(&[lot])[0])? });
+        self.overdue(lot).or_else(explained)
     }
 
     /// Why the lot is unreachable, given the relaxation's verdict on its goal.
@@ -153,18 +157,21 @@ impl Prover<'_> {
     }
 
     /// Why a job of the lot, or one that must come before it, is too late.
-    fn overdue(&self, lot: &Lot) -> Option<String> {
+    fn overdue(&self, lot: &Lot) -> Option<Cause> {
         let (task, model) = (self.task, self.task.model);
         if model.timing.literals.is_empty() {
             return None;
         }
-        let jobs = project_jobs(model, &model.start, &task.request.subgoals, vec![lot.clone()], Division::All);
+        let jobs =
+            project_jobs(model, &model.start, &task.request.subgoals, vec![lot.clone()], Division::All);
         jobs.iter().find_map(|job| {
-            let why = is_overdue(task, &job.lot)?;
+            let cause = is_overdue(task, &job.lot)?;
             Some(if job.lot.is_implied {
-                format!("{} must wait for another job: {why}", task.job_name(lot))
+                Cause::Predecessor { name: task.job_name(&job.lot), cause: Box::new(cause) }
+            } else if job.lot.goal == lot.goal {
+                cause
             } else {
-                why
+                Cause::Explained { text: task.in_words(&job.lot, &cause) }
             })
         })
     }

@@ -39,6 +39,7 @@ impl Lineup {
             goal: ScoreGoal::default(),
             assumptions: Vec::new(),
             bans,
+            preferences: Vec::new(),
             extent: Extent::default(),
         };
         (Lineup(lineup), task, reached)

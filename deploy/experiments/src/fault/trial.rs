@@ -152,8 +152,8 @@ impl RunRecord for Trial {
 
 impl Trial {
     pub(super) fn ended<'a>(&'a self, account: &'a RunAccount) -> EndedRun<'a> {
-        let Trial { spec, world, result, mission, audit, .. } = self;
-        EndedRun { spec, world, result, account, mission, parts: &audit.parts, optional: &audit.optional }
+        let Trial { result, audit, .. } = self;
+        EndedRun { result, account, parts: &audit.parts, optional: &audit.optional }
     }
 
     /// What other runs need to know of this one, to be judged against it.

@@ -7,9 +7,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
+use lamma_bus::process::cpu_time;
 use lamma_experiments::bench::codmap::finished::Finished;
 use lamma_experiments::bench::codmap::set::{Set, TaskFolder};
-use lamma_experiments::bench::codmap::{cpu, set, table};
+use lamma_experiments::bench::codmap::{set, table};
 use lamma_experiments::result_log::{partial, write_file};
 use lamma_experiments::{adopt_orphans, each_run, is_worth_repeating, measured, repeat_stored};
 use lamma_pddl::Name;
@@ -67,10 +68,9 @@ pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
 }
 
 fn one(args: &BenchArgs, runs: &Path, task: &TaskFolder) -> Finished {
-    let (start, before) = (Instant::now(), cpu::used());
+    let (start, before) = (Instant::now(), cpu_time());
     let tried = attempt(args, &runs.join(&task.id), task);
-    let cpu_s =
-        if args.jobs == 1 { cpu::used().zip(before).map(|(after, before)| after - before) } else { None };
+    let cpu_s = (args.jobs == 1).then(|| cpu_time().saturating_sub(before).as_secs_f64());
     let wall_s = start.elapsed().as_secs_f64();
     let (result, mut json, invalid) = tried.unwrap_or_else(|failure| {
         (RunResult::unfinished(OutcomeKind::Error, &failure.text), json::failure(&failure), None)

@@ -21,7 +21,8 @@ pub fn add_measures(
     launched: &Launched,
 ) -> Result<Findings, Failure> {
     let (names, is_in_seconds) = (WrittenNames::of(&spec.source), spec.timing()?.is_in_seconds);
-    let mut findings = Findings { account: None, service: None, names, rounding: Rounding { is_in_seconds } };
+    let (rounding, is_site) = (Rounding { is_in_seconds }, spec.source.is_site()?);
+    let mut findings = Findings { account: None, service: None, names, rounding, is_site };
     if spec.solve_only {
         return Ok(findings);
     }
@@ -32,7 +33,7 @@ pub fn add_measures(
     let file = launched.folder.join("result.json");
     std::fs::write(&file, format!("{json:#}")).map_err(|e| Failure::io("write", &file, &e))?;
     let has_arrivals =
-        spec.options.arrivals.is_some() || launched.result.jobs.iter().any(|job| job.arrived > 0.0);
+        spec.options.arrivals.is_some() || launched.result.jobs.iter().any(|job| job.arrived > Some(0.0));
     findings.service = measures.and_then(|it| it.service_times()).filter(|_| has_arrivals);
     Ok(Findings { account, ..findings })
 }

@@ -21,7 +21,7 @@ const METRICS: &str = "SR: success rate; GCR: share of goal facts reached; Exe: 
                        RU: robot utilisation (busy time of the reference plan / busy time); Eff: reference makespan / makespan";
 
 /// The whole text, with colours that the stream may strip. The steps are listed only `with_steps`.
-pub fn result(result: &RunResult, with_steps: bool, rounding: Rounding) -> String {
+pub fn result(result: &RunResult, with_steps: bool, rounding: Rounding, is_site: bool) -> String {
     let mut out = String::new();
     // Writing to a string does not fail.
     let _ = outcome(&mut out, result);
@@ -37,7 +37,7 @@ pub fn result(result: &RunResult, with_steps: bool, rounding: Rounding) -> Strin
         out.push('\n');
     }
     if result.outcome != OutcomeKind::NeedsClarification {
-        let _ = numbers(&mut out, result, rounding);
+        let _ = numbers(&mut out, result, rounding, is_site);
         let _ = if is_verbose() { measurements(&mut out, result) } else { total_time(&mut out, result) };
     }
     out
@@ -175,8 +175,8 @@ fn against(reference: Reference) -> &'static str {
     }
 }
 
-fn numbers(out: &mut String, result: &RunResult, rounding: Rounding) -> std::fmt::Result {
-    for (index, line) in jobs::lines(result).iter().enumerate() {
+fn numbers(out: &mut String, result: &RunResult, rounding: Rounding, is_site: bool) -> std::fmt::Result {
+    for (index, line) in jobs::lines(result, is_site).iter().enumerate() {
         writeln!(out, "{HEAD}{:8}{HEAD:#} {line}", if index == 0 { "result" } else { "" })?;
     }
     let plan = &result.plan;
@@ -187,7 +187,7 @@ fn numbers(out: &mut String, result: &RunResult, rounding: Rounding) -> std::fmt
         rounding.time(plan.makespan),
         bound(result, rounding)
     )?;
-    if let Some(cost) = result.plan.details.cost {
+    if let Some(cost) = result.plan.details.cost.filter(|_| !is_site) {
         writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", (cost * 1e3).round() / 1e3)?;
     }
     let details = &result.plan.details;
@@ -208,10 +208,10 @@ fn numbers(out: &mut String, result: &RunResult, rounding: Rounding) -> std::fmt
     }
     let goal = &result.goal;
     // Optional jobs are no part of this count.
-    if goal.total > 0 || result.jobs.is_empty() {
+    if !is_site && (goal.total > 0 || result.jobs.is_empty()) {
         writeln!(out, "{HEAD}goal{HEAD:#}     {} of {} facts hold", goal.reached, goal.total)?;
     }
-    for missing in &goal.missing {
+    for missing in goal.missing.iter().filter(|_| !is_site) {
         writeln!(out, "         missing: {}", plain(missing))?;
     }
     for left in result.tidy.iter().flat_map(|tidy| &tidy.left) {

@@ -26,12 +26,15 @@ pub struct Findings {
     pub service: Option<(f64, f64)>,
     pub names: WrittenNames,
     pub rounding: Rounding,
+    /// Whether the world is a site, whose result speaks of jobs and not of facts.
+    pub is_site: bool,
 }
 
 /// The outcome and figures, then what became of each injected fault.
 pub fn ending(launched: &Launched, findings: &Findings, with_steps: bool) -> String {
-    let mut out = show::result(&launched.result, with_steps || is_verbose(), findings.rounding)
-        + &service_line(findings);
+    let mut out =
+        show::result(&launched.result, with_steps || is_verbose(), findings.rounding, findings.is_site)
+            + &service_line(findings);
     // Writing to a string does not fail.
     for (number, fault) in (1..).zip(&launched.injected) {
         let landed = if fault.landed { "" } else { "did not take effect: " };
@@ -53,9 +56,7 @@ pub fn ending(launched: &Launched, findings: &Findings, with_steps: bool) -> Str
 fn service_line(findings: &Findings) -> String {
     let Some((mean, longest)) = findings.service else { return String::new() };
     let (mean, longest) = (findings.rounding.time(mean), findings.rounding.time(longest));
-    format!(
-        "{HEAD}service{HEAD:#}  mean time {mean}, longest {longest} (from a goal's arrival until it is reached)\n"
-    )
+    format!("{HEAD}service{HEAD:#}  mean time {mean}, longest {longest} (from a job's arrival to its end)\n")
 }
 
 /// The makespan that a run's faults have changed. Where jobs arrive, the first plan is for other work.
@@ -87,7 +88,7 @@ pub fn summary(launched: &Launched, findings: &Findings) -> String {
         tidy.left[MOST_LISTED].fact = format!("{rest} more");
         tidy.left[MOST_LISTED].reason = "see result.json".into();
     }
-    let mut out = show::result(&brief, false, findings.rounding) + &service_line(findings);
+    let mut out = show::result(&brief, false, findings) + &service_line(findings.rounding, findings.is_site);
     // Writing to a string does not fail.
     if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {
         let _ = writeln!(

@@ -78,7 +78,7 @@ pub fn task(
     if let Some(world) = spec.source.user_world()?.filter(|world| !world.final_places.0.is_empty()) {
         let mut ending = MissionSpec::of_goal(&goal);
         ending.end_at(&world.final_places.0, &domain);
-        let places = ending.subgoals.into_iter().filter(|subgoal| subgoal.final_place_of().is_some());
+        let places = ending.subgoals.into_iter().filter(|subgoal| subgoal.final_place.is_some());
         goal = both(&goal, &Condition::And(places.map(|subgoal| subgoal.goal).collect()));
     }
     if !constraints.is_empty() {

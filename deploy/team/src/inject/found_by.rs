@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use lamma_machine::machine::Recovery;
 use lamma_pddl::ast::Condition;
+use lamma_planning::jobs::index::only_fact;
 use lamma_planning::mission::understand::MissionSpec;
-use lamma_planning::plan::job_index::only_fact;
 use lamma_world::FoundBy;
 
 use crate::error::Failure;
@@ -22,7 +22,7 @@ fn refusal(what: &str) -> Failure {
 impl RunSpec {
     /// The hidden jobs of its world. There are none with `--reveal`.
     pub fn found_by(&self) -> Result<FoundBy, Failure> {
-        Ok(self.source.user_world()?.map(|world| world.found_by).unwrap_or_default())
+        Ok(self.source.user_world()?.map(|world| world.found_by.clone()).unwrap_or_default())
     }
 
     /// Refuses hidden jobs in a standing team.

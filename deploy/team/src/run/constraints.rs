@@ -1,11 +1,12 @@
 //! The constraints and preferences of a run's PDDL problem.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, Init, Problem};
 use lamma_pddl::multi_agent::TeamTask;
-use lamma_pddl::{Constraint, Formula, Name, TaskConstraints, Timing, all, parse_constraint};
+use lamma_pddl::{Formula, Name, TaskConstraints, Timing, all};
 use lamma_planning::team::Team;
 
 use crate::error::Failure;
@@ -13,36 +14,16 @@ use lamma_planning::central::constrained_task::{ConstrainedTask, WrittenTask};
 use lamma_planning::central::preferences::{MOST_ROBOTS, choose};
 
 /// A problem's goal, and those of its preferences that are worth keeping.
-pub(crate) struct PreferredGoal {
-    pub required: Condition,
-    pub kept: Vec<(Name, Formula)>,
+#[derive(Clone, Debug)]
+pub struct PreferredGoal {
+    pub(crate) required: Condition,
+    pub(crate) kept: Vec<(Name, Formula)>,
 }
 
 impl PreferredGoal {
-    /// In PDDL 3.
-    pub fn text(self) -> String {
-        let kept = self.kept.into_iter().map(|(name, formula)| Formula::Preference(name, Box::new(formula)));
-        Formula::And([Formula::Is(Constraint::AtEnd(self.required))].into_iter().chain(kept).collect())
-            .to_string()
-    }
-
-    /// Reads such a text; `None` for any other goal.
-    pub fn parse(text: &str) -> Option<Self> {
-        let preference = |formula: Formula| match formula {
-            Formula::Preference(name, body) => Some((name, *body)),
-            _ => None,
-        };
-        let Ok(Formula::And(parts)) = parse_constraint(text) else { return None };
-        let mut parts = parts.into_iter();
-        Some(PreferredGoal {
-            required: parts.next()?.as_goal()?,
-            kept: parts.map(preference).collect::<Option<_>>()?,
-        })
-    }
-
     /// All that is planned for in the last state.
-    pub fn whole(&self) -> Condition {
-        let required = self.required.conjuncts();
+    pub(crate) fn whole(&self) -> Condition {
+        let required = BTreeSet::from_iter(self.required.conjuncts());
         let kept = self.kept.iter().filter_map(|(_, kept)| kept.as_goal());
         all(std::iter::once(self.required.clone()).chain(kept.filter(|goal| !required.contains(&goal))))
     }
@@ -70,14 +51,14 @@ fn joint_task(task: &TeamTask, timing: &Timing, constraints: &TaskConstraints) -
     WrittenTask { domain, problem, timing, constraints: constraints.clone().without_action_preferences() }
 }
 
-/// The goal with the preferences that are worth keeping, in PDDL 3; `None` if the problem has no preference, or if
+/// The goal with the preferences that are worth keeping; `None` if the problem has no preference, or if
 /// there is no `time` for the choice because a given plan makes it.
 pub(super) fn preferred_goal(
     task: &TeamTask,
     timing: &Timing,
     constraints: &TaskConstraints,
     time: Option<Duration>,
-) -> Result<Option<String>, Failure> {
+) -> Result<Option<PreferredGoal>, Failure> {
     let Some(time) = time.filter(|_| constraints.has_preferences()) else { return Ok(None) };
     let written = joint_task(task, timing, constraints);
     let mut joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
@@ -92,7 +73,7 @@ pub(super) fn preferred_goal(
     };
     let kept = joint.preferences.into_iter().zip(kept).filter(|(_, kept)| *kept);
     let kept = kept.map(|(preference, _)| (preference.name, preference.formula)).collect();
-    Ok(Some(PreferredGoal { required: task.goal.clone(), kept }.text()))
+    Ok(Some(PreferredGoal { required: task.goal.clone(), kept }))
 }
 
 /// For each preference, whether the team plans for it.

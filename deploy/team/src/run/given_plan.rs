@@ -35,7 +35,7 @@ pub fn attach(spec: &mut RunSpec, file: &Path) -> Result<(), Failure> {
     let file = PlanFile { name: source.name.to_string(), text: source.text.to_string() };
     let (_, preferred) = read(spec, &file, &|note| eprintln!("note: {note}"))?;
     if let WorldSource::Pddl(files) = &mut spec.source {
-        files.task = files.task.take().or(preferred.map(|goal| Task::Condition(goal.text())));
+        files.task = files.task.take().or(preferred.map(Task::OwnGoal));
     }
     spec.options.coordinator.given_plan = Some(file);
     Ok(())
@@ -44,7 +44,12 @@ pub fn attach(spec: &mut RunSpec, file: &Path) -> Result<(), Failure> {
 /// Where the robots end in a run with a given plan. Such a plan is complete, so one for another goal says that itself.
 pub(crate) fn final_places(spec: &RunSpec) -> Result<FinalPlaces, Failure> {
     let is_own_goal = spec.source.task().is_none() || spec.source.has_preferences();
-    Ok(spec.source.user_world()?.filter(|_| is_own_goal).map(|world| world.final_places).unwrap_or_default())
+    Ok(spec
+        .source
+        .user_world()?
+        .filter(|_| is_own_goal)
+        .map(|world| world.final_places.clone())
+        .unwrap_or_default())
 }
 
 /// The run's given plan, if it has one. An experiment may have changed the seed or the team since it was attached.
@@ -184,7 +189,7 @@ impl GivenTask {
             required,
             robots,
             actors,
-            on_lost: user_world.and_then(|world| world.on_lost),
+            on_lost: user_world.and_then(|world| world.on_lost.clone()),
         })
     }
 

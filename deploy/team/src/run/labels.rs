@@ -11,7 +11,7 @@ use lamma_world::Labels;
 use serde::Deserialize;
 
 use super::spec::RunSpec;
-use super::user_world::{Location, UserWorld};
+use super::user_world::Location;
 use super::world::{PddlFiles, WorldSource};
 
 /// In a sentence, these are more likely words than names.
@@ -25,7 +25,7 @@ pub struct WrittenNames {
     #[serde(default)]
     labels: Labels,
     #[serde(skip)]
-    world: Option<UserWorld>,
+    source: Option<WorldSource>,
 }
 
 /// The PDDL names of a world, by what they name. A robot and its kind, or a tool and a verb, may have the same written name.
@@ -44,7 +44,7 @@ impl WrittenNames {
         let Location::Folder(folder) = &world.location else { return WrittenNames::default() };
         let settings = Source::read(folder.join("world.toml")).ok();
         let names = settings.and_then(|settings| toml::from_str(&settings.text).ok()).unwrap_or_default();
-        WrittenNames { world: Some(world.clone()), ..names }
+        WrittenNames { source: Some(source.clone()), ..names }
     }
 
     /// Those of the run or the standing team in a folder. Whoever opens it reports what is wrong with its settings.
@@ -105,6 +105,7 @@ impl WrittenNames {
         sentences.extend(result.faults.iter_mut().chain(&mut result.recoveries).map(|fault| &mut fault.text));
         for job in &mut result.jobs {
             job.name = self.job(&job.name);
+            job.place = job.place.as_deref().map(|place| self.name(place).to_owned());
             for robot in &mut job.robots {
                 *robot = self.labels.of(robot).to_owned();
             }
@@ -117,8 +118,9 @@ impl WrittenNames {
 
     /// A fault with PDDL names in place of written ones.
     pub fn resolved_in_fault(&self, fault: &str) -> String {
-        let world = self.world.as_ref().filter(|_| !self.labels.0.is_empty()).and_then(|it| it.load().ok());
-        let Some(task) = world.map(|world| world.task) else { return fault.to_owned() };
+        let source = self.source.as_ref().filter(|_| !self.labels.0.is_empty());
+        let Some(world) = source.and_then(|it| it.user_world().ok()?) else { return fault.to_owned() };
+        let task = &world.task;
         let names = Names {
             objects: task.objects.iter().chain(&task.domain.constants).map(|it| it.name.as_str()).collect(),
             kinds: task.domain.types.iter().map(|it| it.name.as_str()).collect(),

@@ -213,7 +213,7 @@ impl RunSpec {
         {
             return Ok(lamma_domains::hidden(&setup));
         }
-        Ok(self.source.user_world()?.map(|world| world.hidden).unwrap_or_default())
+        Ok(self.source.user_world()?.map(|world| world.hidden.clone()).unwrap_or_default())
     }
 
     /// The `[on_request]` and `[restore]` of `world`, which is [`RunSpec::world`]. Only a household needs it.
@@ -298,7 +298,7 @@ impl RunSpec {
                 assume: *assume,
                 deadline: Duration::from_millis(self.lm.timeout_ms.unwrap_or(self.time_limit_ms / 2)),
             }),
-            Task::Goal(_) | Task::Condition(_) => None,
+            Task::Goal(_) | Task::Condition(_) | Task::OwnGoal(_) => None,
         }
     }
 

@@ -3,15 +3,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use lamma_lm::world::Vocabulary;
+use lamma_lm::world::{Job, Vocabulary};
 use lamma_pddl::Name;
+use lamma_pddl::ast::Init;
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_planning::auction::Request;
+use lamma_planning::jobs::index::JobIndex;
+use lamma_planning::jobs::{Jobs, Scene};
+use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::plan::job_list::job_list;
+use lamma_planning::team::Team;
 use lamma_world::{Sight, World, WorldError};
 use serde::{Deserialize, Serialize};
 
-use super::known_jobs::known_jobs;
-use super::last_world;
 use crate::error::{Failure, diagnostics};
 use crate::pddl_task::{domain_of_robots, warn_of_repairs};
 
@@ -19,7 +25,7 @@ use crate::pddl_task::{domain_of_robots, warn_of_repairs};
 const LONGEST_NAME: usize = 200;
 
 /// Where a world's files are.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Location {
     /// A world's folder.
@@ -29,7 +35,7 @@ pub enum Location {
 }
 
 /// How a world is loaded, in every process that sees it whole.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct UserWorld {
     /// Its files.
     pub location: Location,
@@ -76,7 +82,7 @@ impl UserWorld {
     pub fn load(&self) -> Result<World, Failure> {
         let sight = if self.reveal { Sight::Revealed } else { Sight::AsDeclared };
         let world = match &self.location {
-            Location::Folder(folder) => last_world::load(folder, &self.agent_types, sight)?,
+            Location::Folder(folder) => World::load_seeing(folder, &self.agent_types, sight)?,
             Location::Task(domain, problem) => {
                 World::of_task_seeing(domain, problem, &self.agent_types, sight)?
             }
@@ -105,7 +111,26 @@ pub(super) fn check_robot_names(task: &TeamTask, problem: &Path) -> Result<(), F
 
 /// The words in which instructions for a world are read, with its table of jobs.
 pub fn vocabulary(world: &World) -> Result<Vocabulary, Failure> {
-    Ok(words(world)?.with_jobs(known_jobs(world)))
+    Ok(words(world)?.with_jobs(known_jobs(world).unwrap_or_default()))
+}
+
+/// The jobs of a world's own goal that the readers of instructions may know. `None` if it has none, or if they do not fit the
+/// present objects, as in a standing team that has removed one.
+fn known_jobs(world: &World) -> Option<Vec<Job>> {
+    let required = MissionSpec::of_goal(&world.final_places.removed_from(&world.task.goal)).goal;
+    if required.groups.is_empty() && !world.constraints.has_only_rewards() {
+        return None;
+    }
+    let team = Arc::new(Team::of_world(&world.task));
+    let fact = |item: &Init| if let Init::Fact(fact) = item { Some(fact.clone()) } else { None };
+    let state = team.state(world.task.init.iter().filter_map(fact).collect());
+    let (interpreter, index) = (&team.interpreter().ok()?, &JobIndex::new(&team, &world.timing));
+    interpreter.ground_condition(&required.joint()).ok()?;
+    let hidden = world.hidden.0.keys().cloned().collect();
+    let scene = Scene { interpreter, index, state: &|| Some(state.clone()), hidden };
+    let jobs = Arc::new(Jobs::of(&scene, &required, Some(&world.constraints)).found_by(&world.found_by.0));
+    let request = Request { timing: Arc::new(world.timing.clone()), jobs, ..Request::new(team, state) };
+    job_list(&request, index, world.hidden.is_empty()).ok()
 }
 
 /// The same without the jobs.

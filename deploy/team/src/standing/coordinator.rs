@@ -138,7 +138,7 @@ struct Decomposer {
     models: Models,
     world: Arc<World>,
     /// The user's world, if there is one, for the names and phrases in its settings.
-    user_world: Option<lamma_world::World>,
+    user_world: Option<Arc<lamma_world::World>>,
     present: Present,
     /// The vocabulary, cached with the team whose objects it was built for.
     vocabulary: Mutex<Option<(Arc<Team>, Arc<Vocabulary>)>>,
@@ -151,7 +151,7 @@ impl Decomposer {
         let deadline = Duration::from_millis(spec.lm.timeout_ms.unwrap_or(spec.time_limit_ms / 2));
         let user_world = spec.source.user_world()?;
         // Mistakes in the names and phrases show at the start.
-        user_world.as_ref().map(vocabulary).transpose()?;
+        user_world.as_deref().map(vocabulary).transpose()?;
         Ok(Decomposer {
             models: models(spec, folder, deadline)?,
             world,

@@ -232,7 +232,7 @@ pub(crate) fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig,
         objects: task.objects.clone(),
         init: task.init.clone(),
         agents: agents.collect(),
-        on_lost: spec.source.user_world()?.and_then(|world| world.on_lost),
+        on_lost: spec.source.user_world()?.and_then(|world| world.on_lost.clone()),
         step_ms: spec.step_ms,
         events: Vec::new(),
         travel: None,
@@ -267,7 +267,7 @@ fn briefing(
                     &parse_goal(goal, &setup.domain, &setup.objects)?,
                     &Subjects::of(&setup.domain),
                 )),
-                Task::Instruction { .. } => None,
+                Task::Instruction { .. } | Task::OwnGoal(_) => None,
             };
             let score = household.score.as_ref().map(|entries| score_goal(setup, entries));
             let judged_by =
@@ -388,9 +388,9 @@ pub fn coordinator_parts(
         // A standing team's robots wait there between missions.
         _ if is_standing(folder) => FinalPlaces::default(),
         Some(_) => given_plan::final_places(spec)?,
-        None => spec.source.user_world()?.map(|world| world.final_places).unwrap_or_default(),
+        None => spec.source.user_world()?.map(|world| world.final_places.clone()).unwrap_or_default(),
     };
-    let machine = machine.with_final_places(final_places.0);
+    let machine = machine.with_final_places(final_places.0).with_site(spec.source.is_site()?);
     let machine = machine.with_conduct(spec.conduct(household.as_deref())?, household.is_some());
     let machine = match spec.source {
         // The agents of a factored task send their timing themselves.

@@ -53,7 +53,7 @@ impl RunSpec {
 
 fn site(spec: &RunSpec, task: &TeamTask) -> Result<Site, Failure> {
     let agent_types: Vec<Name> = match spec.source.user_world()? {
-        Some(world) => world.agent_types,
+        Some(world) => world.agent_types.clone(),
         None => {
             let robots =
                 task.objects.iter().filter(|object| task.agents.iter().any(|a| a.name == object.name));

@@ -8,12 +8,16 @@ pub struct JobResult {
     /// Such as `treat victim3`.
     pub name: String,
     pub state: JobState,
+    /// Where it is done, or where its load goes, if that is one place.
+    #[serde(default)]
+    pub place: Option<String>,
     /// Those that have done it: a whole crew, or all that have carried its load.
     pub robots: Vec<String>,
     /// Of its first and its last step, without the way there. `None` unless steps have done it.
     pub start: Option<f64>,
     pub end: Option<f64>,
-    pub arrived: f64,
+    /// `None` for a job that was never discovered.
+    pub arrived: Option<f64>,
     pub deadline: Option<f64>,
     pub reward: Option<f64>,
     /// Why it was not done.

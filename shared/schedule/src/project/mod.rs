@@ -29,6 +29,7 @@ mod timetable;
 mod ways;
 
 use crate::effort::Effort;
+use crate::ids::JobId;
 use crate::problem::{NEVER, Problem};
 use crate::schedule::{NoSchedule, Schedule};
 
@@ -66,6 +67,12 @@ pub(crate) fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, N
     let project = model::Project::new(problem)?;
     let timetable = search::search(&project, effort)?;
     Ok(activities::schedule(&project, &timetable))
+}
+
+pub(crate) fn fit_alone(problem: &Problem, jobs: &[JobId]) -> Option<Vec<bool>> {
+    let project = model::Project::new(problem).ok()?;
+    let effort = Effort { factor: 1.0, seed: 0, stop: &|| false };
+    Some(search::Search::new(&project, kept::Kept::new(), effort).fit_alone(jobs))
 }
 
 /// A schedule that is no longer than the given one, with less travel and earlier ends. `None` if that is not wanted, or if

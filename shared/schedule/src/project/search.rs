@@ -136,7 +136,7 @@ struct Cooling {
 }
 
 impl<'a> Search<'a> {
-    fn new(project: &'a Project<'a>, kept: Kept, effort: Effort<'a>) -> Self {
+    pub fn new(project: &'a Project<'a>, kept: Kept, effort: Effort<'a>) -> Self {
         let mut rank = vec![0; project.nodes.len()];
         for (own, &(node, _)) in (1..).zip(&kept) {
             rank[node] = own;

@@ -62,6 +62,31 @@ impl Search<'_> {
         self.fill(&mut self.selection(Tier::All));
     }
 
+    /// For each job: whether it fits into a timetable that has no others. The search must have placed none.
+    pub fn fit_alone(&mut self, jobs: &[JobId]) -> Vec<bool> {
+        let project = self.project;
+        for job in JobId::all(project.jobs.len()) {
+            self.inserter.give_up(project, &mut self.best, job);
+        }
+        self.inserter.is_thorough = true;
+        let (mut selection, mut timetable, mut fits) =
+            (Selection::default(), Timetable::default(), Vec::new());
+        for &job in jobs {
+            if self.is_impossible[job] {
+                fits.push(false);
+                continue;
+            }
+            timetable.adopt(&self.best);
+            self.inserter.time(project, &mut timetable, true);
+            let prices = Prices::on_time(project, &mut self.random);
+            for is_first_last in [false, true] {
+                self.add(&mut selection, &mut timetable, (job, is_first_last), prices);
+            }
+            fits.push(timetable.has(project, job));
+        }
+        fits
+    }
+
     fn is_kept(&self, job: JobId) -> bool {
         self.is_fixed[job] && self.best.has(self.project, job)
     }

@@ -1,6 +1,5 @@
 //! What is auctioned, and what becomes of the result.
 
-use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -9,12 +8,12 @@ use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_planning::auction::{Planned, Request, Scope};
 use lamma_planning::mission::Mission;
-use lamma_planning::mission::bans::{Ban, forbidden_steps, preferences};
+use lamma_planning::mission::bans::{Ban, forbidden_steps};
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
 use lamma_planning::plan::given::GIVEN;
-use lamma_planning::plan::request::LeftOut;
+use lamma_planning::plan::left_out::refusal;
 use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
 
@@ -46,6 +45,7 @@ impl Coordinator {
         for subgoal in subgoals.iter_mut().filter(|subgoal| self.has_lapsed(subgoal)) {
             (subgoal.goal, subgoal.text) = (Condition::TRUE, Condition::TRUE.to_string());
         }
+        self.drop_ignored_preferences(&mut subgoals);
         let failing = self.mission.forbidden.iter();
         let failing =
             failing.map(|act| Ban::matching(&act.action, &Vec::from_iter(act.args.iter().map(Some))));
@@ -69,7 +69,9 @@ impl Coordinator {
             now: self.fleet.view.time(),
             uncertainty: self.uncertainty(),
             subgoals,
-            bans: self.prohibitions().cloned().chain(failing).collect(),
+            jobs: self.jobs().clone(),
+            given_up: self.mission.jobs.given_up.keys().copied().collect(),
+            bans: self.bans().iter().cloned().chain(failing).collect(),
             constraints: self.active_constraints(&state),
             kept: self.mission.kept.clone(),
             running: self.running_steps(),
@@ -121,27 +123,21 @@ impl Coordinator {
         self.mission.understanding.as_ref().map_or(&[], |understanding| &understanding.bans)
     }
 
-    fn prohibitions(&self) -> impl Iterator<Item = &Ban> {
-        self.bans().iter().filter(|ban| !ban.is_preference())
-    }
-
     /// Then a plan may leave out what it cannot reach. If that is more than preferences, the next is made without them.
     fn plans_for_preferences(&self) -> bool {
-        !self.mission.ignores_preferences && self.bans().iter().any(Ban::is_preference)
+        !self.mission.ignores_preferences && self.has_preferences()
     }
 
     /// Whether the mission has preferences, and all that it requires besides holds.
     fn only_preferences_are_open(&self, state: &WorldState) -> bool {
-        let preferring =
-            self.mission.understanding.as_ref().filter(|_| self.bans().iter().any(Ban::is_preference));
+        let preferring = self.mission.understanding.as_ref().filter(|_| self.has_preferences());
         preferring.is_some_and(|understanding| self.judge(&understanding.goal, state).1)
             && self.are_at_final_places(state)
     }
 
     /// The names of the preferences that were planned for and are violated.
     pub(crate) fn given_up(&self, outcome: &ConstraintOutcome) -> Vec<String> {
-        let violated =
-            preferences(self.bans()).into_iter().filter(|planned| outcome.violated.contains(planned));
+        let violated = self.preferences().iter().filter(|planned| outcome.violated.contains(planned));
         violated.map(|(name, _)| name.to_string()).collect()
     }
 
@@ -172,16 +168,18 @@ impl Coordinator {
         };
         let best = planned.as_deref().ok().filter(is_best);
         if let Some(best) = best.filter(|_| !is_enough && !self.may_miss_jobs()) {
-            let missed = Vec::from_iter(best.left_out.iter().filter(|part| !part.is_optional));
-            let why = LeftOut::refusal(&missed);
-            return if missed.iter().any(|part| part.proved) {
+            let missed = self.give_up(&best.left_out, &best.end).into_iter().filter(|part| !part.is_optional);
+            let missed = Vec::from_iter(missed.map(|part| (part.why, part.proved)));
+            let why = refusal(&missed);
+            return if missed.iter().any(|(_, proved)| *proved) {
                 self.infeasible(&why)
             } else {
                 self.unplanned(why)
             };
         }
         // Giving the rewards up is for good, so it is no answer to a deferred job, or while jobs may still be found.
-        let is_interim = planned.as_ref().is_ok_and(|it| !it.withheld.is_empty() || !self.finders.is_empty());
+        let is_interim =
+            planned.as_ref().is_ok_and(|it| !it.withheld.is_empty() || !self.found_by.is_empty());
         let keeps_rewards =
             best.is_some() || self.has_timed_rewards() && (is_interim || self.may_wait_for_arrival());
         if !is_enough && !keeps_rewards && self.plans_for_preferences() {
@@ -189,8 +187,7 @@ impl Coordinator {
                 EventKind::Note,
                 "no plan was found that satisfies the preferences: planning without them".to_owned(),
             );
-            let required = self.mission.understanding.as_ref().and_then(MissionSpec::without_preferences);
-            self.mission.understanding = required.or(self.mission.understanding.take());
+            self.give_up_rewards();
             self.mission.ignores_preferences = true;
             return self.allocate();
         }
@@ -216,7 +213,10 @@ impl Coordinator {
             ) if self.may_wait_for_arrival() => {
                 self.event(
                     EventKind::Note,
-                    format!("no plan was found ({why}); planning resumes when the next goal arrives"),
+                    format!(
+                        "no plan was found ({}); planning resumes when the next goal arrives",
+                        self.wording().explanation(&why)
+                    ),
                 );
                 return self.stand_by();
             }
@@ -241,7 +241,7 @@ impl Coordinator {
         if self.is_written() {
             return self.write_as_allocated(allocation);
         }
-        let left_out = self.with_first_reasons(left_out);
+        let left_out = self.give_up(&left_out, &end);
         self.note_left_out(&left_out, withheld);
         self.mission.expected = if whole { 0 } else { self.facts_reached(&end) };
         self.mission.left_out = left_out;
@@ -273,18 +273,6 @@ impl Coordinator {
         if is_given {
             self.repair_for_absent_robots();
         }
-    }
-
-    /// A job that a plan has left out will be overdue in a later one. That is neither the reason, nor a proof that it was
-    /// impossible.
-    fn with_first_reasons(&self, mut left_out: Vec<LeftOut>) -> Vec<LeftOut> {
-        let earlier = BTreeMap::from_iter(self.mission.left_out.iter().map(|part| (&part.facts, part)));
-        for part in left_out.iter_mut().filter(|part| part.proved && !self.timing.literals.is_empty()) {
-            if let Some(&first) = earlier.get(&part.facts).filter(|_| !self.mission.has_deferred) {
-                *part = first.clone();
-            }
-        }
-        left_out
     }
 
     /// Whether nothing should be done without the absent robots. A part of a mission could break its order or preferences.
@@ -430,9 +418,9 @@ impl Coordinator {
             .filter_map(|a| self.fleet.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
             .collect();
         let lost = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join("; ")) };
-        let mut reason = format!("{why}{lost}");
+        let mut reason = self.wording().explanation(why) + &lost;
         // The auction's reason names the invariants.
-        let deadlines = self.prohibitions().filter(|ban| ban.is_deadline()).map(Ban::to_string).collect();
+        let deadlines = self.bans().iter().filter(|ban| ban.is_deadline()).map(Ban::to_string).collect();
         let forbidden = forbidden_steps(self.bans(), &self.config.team.domain);
         for (what, texts) in [("forbidden", forbidden), ("deadline", deadlines)] {
             if !texts.is_empty() {
@@ -441,7 +429,7 @@ impl Coordinator {
         }
         // Other steps before the goal was known might have left it within reach.
         if kind == OutcomeKind::Infeasible && self.has_arrivals() {
-            return self.finish(OutcomeKind::GaveUp, Some(format!("after all goals had arrived: {reason}")));
+            return self.finish(OutcomeKind::GaveUp, Some(reason));
         }
         // With luck, steps that were shorter than planned might have kept a deadline.
         if kind == OutcomeKind::Infeasible && self.options.has_noise && !self.timing.literals.is_empty() {

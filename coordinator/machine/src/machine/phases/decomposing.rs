@@ -131,7 +131,7 @@ impl Coordinator {
         self.mission.details.understood.unrequested = self.unrequested(&understanding);
         let already = self.already(&understanding);
         let divide = self.config.method.divide;
-        self.mission.understanding = Some(if divide { understanding } else { understanding.undivided() });
+        self.set_mission(if divide { understanding } else { understanding.undivided() });
         already.into_iter().for_each(|text| self.remark(text));
         self.write_understanding();
         self.add_final_places();
@@ -158,9 +158,9 @@ impl Coordinator {
         let lasting = items
             .filter(|item| item.condition != Condition::TRUE && self.reaches(&state, &item.condition))
             .filter(|item| undone.is_disjoint(&self.atoms(&item.condition)))
-            .map(|item| match item.text.starts_with('(') {
-                true => format!("{} already holds", item.text),
-                false => format!("{} already", item.text),
+            .map(|item| match item.is_in_words() {
+                false => format!("{} already holds", item.text),
+                true => format!("{} already", item.text),
             });
         let on_the_way = on_the_way()
             .filter(|subgoal| !is_open(subgoal) && self.reaches(&state, &subgoal.goal))

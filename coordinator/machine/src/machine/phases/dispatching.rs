@@ -7,7 +7,6 @@ use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::deadlines::late;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::allocation::Allocation;
-use lamma_planning::plan::job_index::JobIndex;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
 use lamma_protocol::message::{EventKind, Order};
 use lamma_protocol::timing::Rounding;
@@ -19,10 +18,10 @@ use crate::machine::phase::{Following, Phase};
 impl Coordinator {
     /// Everything that shall hold at the end.
     pub(crate) fn final_goal(&self) -> Condition {
-        let subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
-        Condition::And(
-            subgoals.filter(|it| it.lasting && !self.has_lapsed(it)).map(|it| it.goal.clone()).collect(),
-        )
+        let mut subgoals =
+            Vec::from_iter(self.subgoals().iter().filter(|it| it.lasting && !self.has_lapsed(it)).cloned());
+        self.drop_ignored_preferences(&mut subgoals);
+        Condition::And(subgoals.into_iter().map(|it| it.goal).collect())
     }
 
     /// Whether the goal holds in the present state, and not just by assumption.
@@ -50,7 +49,7 @@ impl Coordinator {
             self.finish(OutcomeKind::Infeasible, Some(why));
         } else if let Some(urgent) = understanding.with_priority_for(&late).filter(|_| !self.is_written()) {
             self.event(EventKind::Note, format!("{first}: replanning with this goal first"));
-            self.mission.understanding = Some(urgent);
+            self.set_mission(urgent);
             self.allocate();
         } else {
             self.finish(
@@ -87,8 +86,9 @@ impl Coordinator {
             return self.finish(OutcomeKind::Error, Some(why));
         }
         self.note_wait_before(&plan);
-        let index = JobIndex::new(&self.config.team, &self.timing);
-        self.announce(allocation, &index);
+        let (index, earlier) = (self.job_index(), std::mem::take(&mut self.mission.jobs.robots));
+        self.note_duties(&plan, Some(&end), &index);
+        self.announce(allocation, &index, &earlier);
         self.write_team_plan(&plan, bound, &index);
         let rounding = Rounding { is_in_seconds: self.timing.is_in_seconds };
         let (makespan, least) = (rounding.time(plan.makespan), rounding.bound(bound));

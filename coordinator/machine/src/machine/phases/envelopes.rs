@@ -8,7 +8,6 @@ use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
 use lamma_planner::timed::{TimedAction, TimedInterpreter};
 use lamma_planning::mission::result::DeviationCode;
-use lamma_planning::plan::job_index::JobIndex;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use lamma_protocol::message::{Act, EventKind, Step};
 use lamma_protocol::timing::{Slot, Time};
@@ -73,7 +72,9 @@ impl Coordinator {
             let text = "replanning was delayed until the equipment's time-critical steps had finished";
             self.deviate(DeviationCode::TeamWaited, text);
         }
-        self.write_team_plan(&plan, 0.0, &JobIndex::new(&self.config.team, &self.timing));
+        let index = self.job_index();
+        self.note_duties(&plan, None, &index);
+        self.write_team_plan(&plan, 0.0, &index);
         self.mission.plan_epoch = self.fleet.epoch;
         self.mission.envelopes_epoch = Some(self.fleet.epoch);
         self.execute(plan);

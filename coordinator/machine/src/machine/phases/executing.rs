@@ -301,6 +301,7 @@ impl Coordinator {
             duration: step.duration,
             action: own_name(&step.act.action, &robot).to_string(),
             args: step.act.args.iter().skip(1).map(|a| own_name(a, &robot).to_string()).collect(),
+            jobs: self.duties_of(step).collect(),
             robot,
         }
     }

@@ -9,7 +9,7 @@ use lamma_planning::mission::result::{
     ActionResult, DeviationCode, GoalResult, Metrics, OutcomeKind, PlanResult, Reference, RunResult,
     SubtaskResult, UnderstoodResult,
 };
-use lamma_planning::mission::result::{Details, PlanDetails, UnderstoodDetails};
+use lamma_planning::mission::result::{Details, JobResult, JobState, PlanDetails, UnderstoodDetails};
 use lamma_planning::mission::understand::ScoreGoal;
 use lamma_protocol::message::Order;
 use lamma_protocol::{AgentId, StepIndex, is_channel};
@@ -97,8 +97,7 @@ impl Coordinator {
         clarification: Option<serde_json::Value>,
     ) -> RunResult {
         let state = self.final_state();
-        let score = self.config.score.as_ref().or(self.mission.understanding.as_ref().map(|u| &u.goal));
-        let (goal, reached) = score.map_or((GoalResult::default(), false), |s| self.judge(s, &state));
+        let (goal, reached) = self.score().map_or((GoalResult::default(), false), |s| self.judge(s, &state));
         let (kind, reason) = match kind {
             // The simulator's state has the last word.
             OutcomeKind::Success if !reached => {
@@ -119,14 +118,16 @@ impl Coordinator {
         let choice_ms = self.options.choice_ms.unwrap_or(0) as f64;
         time_ms.plan += choice_ms;
         time_ms.total += choice_ms;
+        let jobs = self.job_results(&state);
         RunResult {
             outcome: kind,
-            reason,
+            reason: reason
+                .map(|why| if kind == OutcomeKind::Error { why } else { self.wording().explanation(&why) }),
             metrics: self.metrics(kind, &goal),
             goal,
-            jobs: score.map_or_else(Vec::new, |score| self.job_results(score, &state)),
             understood: self.understood_result(),
-            plan: self.plan_result(),
+            plan: self.plan_result(&jobs),
+            jobs,
             time_ms,
             faults: self.mission.faults.clone(),
             recoveries: self.mission.recoveries.clone(),
@@ -135,6 +136,11 @@ impl Coordinator {
             tidy: None,
             is_interrupted: false,
         }
+    }
+
+    /// What the outcome is judged by.
+    pub(crate) fn score(&self) -> Option<&ScoreGoal> {
+        self.config.score.as_ref().or(self.mission.understanding.as_ref().map(|mission| &mission.goal))
     }
 
     fn broken_constraint(&self) -> Option<String> {
@@ -216,14 +222,30 @@ impl Coordinator {
         self.mission.history.iter().map(ActionResult::end).fold(0.0, f64::max)
     }
 
-    pub(crate) fn plan_result(&self) -> PlanResult {
-        let mut actions = self.mission.history.clone();
+    fn plan_result(&self, jobs: &[JobResult]) -> PlanResult {
+        let without_jobs = |step: &ActionResult| ActionResult { jobs: Vec::new(), ..step.clone() };
+        let mut actions = Vec::from_iter(self.mission.history.iter().map(without_jobs));
         actions.sort_by(|a, b| a.start.total_cmp(&b.start).then_with(|| a.robot.cmp(&b.robot)));
-        let executed = self.fleet.view.makespan();
+        let mut makespan =
+            if self.config.solve_only { self.plan_makespan() } else { self.fleet.view.makespan() };
+        let mut bound = self.mission.lower_bound.unwrap_or(0.0);
+        // A lost robot may complete a delivery without a step, and sooner than any plan could.
+        let last_step = self.plan_makespan();
+        if let Some(end) =
+            jobs.iter().filter_map(|job| job.end).filter(|end| *end > last_step).reduce(f64::max)
+        {
+            makespan = makespan.max(end);
+        }
+        if jobs.iter().all(|job| job.state == JobState::Done)
+            && makespan < bound
+            && !self.mission.faults.is_empty()
+        {
+            bound = 0.0;
+        }
         PlanResult {
             length: actions.len(),
-            makespan: if self.config.solve_only { self.plan_makespan() } else { executed },
-            makespan_lower_bound: self.mission.lower_bound.unwrap_or(0.0),
+            makespan,
+            makespan_lower_bound: bound,
             actions,
             details: PlanDetails::default(),
         }
@@ -236,11 +258,8 @@ impl Coordinator {
             let members = self.mission.who.get(&s).into_iter().flatten();
             members.map(|&m| self.name_of(AgentId(m as u16))).collect()
         };
-        let jobs = understanding
-            .subgoals
-            .iter()
-            .enumerate()
-            .filter(|(_, subgoal)| subgoal.final_place_of().is_none());
+        let jobs =
+            understanding.subgoals.iter().enumerate().filter(|(_, subgoal)| subgoal.final_place.is_none());
         let subtasks = jobs.map(|(s, subgoal)| SubtaskResult {
             id: subgoal.id.clone(),
             text: subgoal.text.clone(),

@@ -118,6 +118,7 @@ impl Coordinator {
             Some(continuity) => self.account_for_running_steps(continuity),
             None => self.account_for_closed_plan(),
         };
+        self.note_dropped_loads();
         self.mission.plan_start = self.fleet.view.time();
         if self.fleet.view.status().has_executors && !self.fleet.carried_over.is_empty() {
             let separation = if self.timing.is_empty() { 0.0 } else { SEPARATION };

@@ -105,7 +105,7 @@ impl Coordinator {
         self.config.team = Arc::new(team);
         self.fleet.knowledge =
             Arc::new(self.fleet.shares.keys().map(|agent| agent.index()).zip(parts).collect());
-        self.mission.understanding = Some(MissionSpec::of_goal(&task.goal));
+        self.set_mission(MissionSpec::of_goal(&task.goal));
         Ok(())
     }
 

@@ -131,4 +131,3 @@ fn schedule_trials<'a>(attempts: &mut Attempts<'a>) -> Option<Sold<'a>> {
     let report = Report::of_schedule(ScheduleReport { shape: Shape::Project, ..ScheduleReport::default() });
     Some(Sold { market: attempts.market(), plan, report })
 }
-

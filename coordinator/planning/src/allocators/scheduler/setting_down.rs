@@ -7,11 +7,11 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
 use lamma_structure::Join;
 
-use crate::bidding::market::Market;
 use super::lateness::GivenUp;
+use crate::bidding::market::Market;
+use crate::jobs::index::only_fact;
 use crate::operations::world;
 use crate::plan::draft::Draft;
-use crate::plan::job_index::only_fact;
 use crate::plan::lots::Lot;
 
 /// The most instances of an action that are tried for setting a load down.
@@ -27,7 +27,7 @@ pub(super) fn set_loads_down<'l>(
     let steps = market.draft.steps.len();
     for lot in lots {
         let Some(fact) = only_fact(&lot.goal) else { continue };
-        let Some(load) = market.task.jobs().load(&fact) else { continue };
+        let Some(load) = market.task.index().load(&fact) else { continue };
         let Some(trial) = setting_down(market, &fact, load) else { continue };
         if market.task.deadline(lot).is_none() {
             given_up.remove(lot);
@@ -39,8 +39,8 @@ pub(super) fn set_loads_down<'l>(
 
 /// A step that ends within its robot's shift, and that no other window limits.
 fn setting_down(market: &Market<'_>, goal: &GroundAtom, load: &Name) -> Option<Draft> {
-    let (request, model, jobs, state) =
-        (market.request, market.model, market.task.jobs(), &market.draft.state);
+    let (request, model, index, state) =
+        (market.request, market.model, market.task.index(), &market.draft.state);
     let is_member = |name: &Name| model.member(name).is_some();
     let held = model.roles.loads(&state.facts, &model.roles.parts(&request.state.facts), is_member);
     let hold = held.into_iter().find(|it| it.object == load)?;
@@ -48,7 +48,7 @@ fn setting_down(market: &Market<'_>, goal: &GroundAtom, load: &Name) -> Option<D
     let mut actions = Vec::from_iter(model.skills(member));
     actions.retain(|action| model.roles.handling(&action.name).is_some_and(|it| it.dropped > 0));
     // After such an action, the load can be picked up again.
-    actions.sort_by_key(|action| !jobs.may_add(&action.name, &goal.predicate));
+    actions.sort_by_key(|action| !index.may_add(&action.name, &goal.predicate));
     let world = &world(model, state);
     for action in actions {
         let join =
@@ -60,7 +60,7 @@ fn setting_down(market: &Market<'_>, goal: &GroundAtom, load: &Name) -> Option<D
             let is_in_time =
                 |(window, closes): (GroundAtom, f64)| !window.args.contains(load) && end < closes;
             if !trial.state.facts.contains(hold.fact)
-                && jobs.closing_windows(&act).into_iter().all(is_in_time)
+                && index.closing_windows(&act).into_iter().all(is_in_time)
             {
                 return Some(trial);
             }

@@ -16,21 +16,24 @@ use lamma_bidding::price;
 use lamma_bidding::schema::minimise_time;
 use lamma_pddl::ast::Init;
 use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
+use lamma_schedule::Worth;
 use lamma_structure::{Finding, JobId, RobotId};
 
-use crate::allocators::report::{Report, ScheduleReport, Shape};
-use crate::bidding::exchange::Stage;
-use crate::bidding::market::{BidRecord, Market};
 use super::lateness::{GivenUp, Reasons};
 use super::project::{Project, is_unrouted, project};
 use super::setting_down::set_loads_down;
+use crate::allocators::report::{Report, ScheduleReport, Shape};
+use crate::bidding::exchange::Stage;
+use crate::bidding::market::{BidRecord, Market};
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Tooling,
-    Unfit, Whereabouts, crew_actions, crews, solve, tolerated_states, unplanned_setup,
+    Unfit, Whereabouts, crew_actions, crews, fit_alone, solve, tolerated_states, unplanned_setup,
 };
 use crate::plan::draft::Draft;
 use crate::plan::keep::kept_plan;
-use crate::plan::request::{KeptStep, LeftOut, Scope};
+use crate::plan::left_out::{LeftOut, refusal};
+use crate::plan::request::{KeptStep, Scope};
+use crate::plan::task::DecomposedTask;
 use crate::plan::uncertainty::Uncertainty;
 
 /// Up to so many bids, everybody is asked.
@@ -186,18 +189,13 @@ async fn award(
         budget.factor *= repair_share(request.uncertainty.as_deref(), goals.len());
     }
     let mut solution = solve(&mut tender.catalogue, &frame, budget)?;
-    let mut reasons = tender.reasons(&solution, lots, given_up);
+    let mut reasons = tender.reasons(&solution, &frame, lots, given_up);
     if request.scope == Scope::Everything {
-        refuse_lateness(goals, &reasons)?;
+        refuse_lateness(&market.task, goals, &reasons)?;
     }
     for &job in &solution.stuck {
-        let why = || {
-            LeftOut::new(
-                format!("{} fits into no robot's route", market.task.job_name(&goals[job].lot)),
-                false,
-            )
-        };
-        given_up.insert(&goals[job].lot, reasons.remove(&job).unwrap_or_else(why));
+        let unfit = || LeftOut::new(market.task.does_not_fit(&goals[job].lot, false), false);
+        given_up.insert(&goals[job].lot, reasons.remove(&job).unwrap_or_else(unfit));
     }
     if !solution.stuck.is_empty() {
         return Ok(Awarded::NotYet);
@@ -231,7 +229,10 @@ async fn award(
     for (job, reason) in reasons {
         // An implied job that has no lot of its own is missed only through the jobs after it.
         if !goals[job].lot.is_implied || market.task.lots[lots[job]].is_implied {
-            market.task.left_out.entry(lots[job]).or_insert(reason);
+            let own =
+                goals[job].lot.goal.conjuncts().into_iter().map(|fact| (fact.clone(), reason.cause.clone()));
+            let own = Vec::from_iter(own);
+            market.task.left_out.entry(lots[job]).or_insert(reason).facts.extend(own);
             // Another allocator may fit the job in by letting steps overlap.
             passed_over.extend((!model.timing.overlapping_steps).then_some(lots[job]));
         }
@@ -240,9 +241,8 @@ async fn award(
         // A window that is no job's own, such as a place's opening hours, may be the cause too.
         let is_own_fault = |job: &&JobId| !goals[**job].lot.is_implied && goals[**job].after.is_empty();
         for lot in solution.left_out.iter().filter(is_own_fault).map(|&job| lots[job]) {
-            let text = market.task.text(&market.task.lots[lot]);
-            let why = format!("no schedule was found that achieves {text} on time");
-            market.task.left_out.entry(lot).or_insert(LeftOut::new(why, false));
+            let cause = market.task.does_not_fit(&market.task.lots[lot], false);
+            market.task.left_out.entry(lot).or_insert(LeftOut::new(cause, false));
         }
     }
     let shape = match (analysis.is_project, has_only_plain_jobs) {
@@ -258,13 +258,19 @@ async fn award(
 }
 
 /// Fails if time is the reason for which a required job is left out.
-fn refuse_lateness(goals: &[Goal], reasons: &BTreeMap<JobId, LeftOut>) -> Result<(), Unfit> {
-    let missed = reasons.iter().filter(|(job, _)| !goals[**job].worth.is_optional).map(|(_, reason)| reason);
-    let missed = Vec::from_iter(missed);
+fn refuse_lateness(
+    task: &DecomposedTask<'_>,
+    goals: &[Goal],
+    reasons: &BTreeMap<JobId, LeftOut>,
+) -> Result<(), Unfit> {
+    let mut missed = Vec::new();
+    for (&job, reason) in reasons.iter().filter(|(job, _)| !goals[**job].worth.is_optional) {
+        missed.push((task.in_words(&goals[job].lot, &reason.cause), reason.proved));
+    }
     if missed.is_empty() {
         return Ok(());
     }
-    Err(Unfit::Late { why: LeftOut::refusal(&missed), is_proved: missed.iter().any(|it| it.proved) })
+    Err(Unfit::Late { why: refusal(&missed), is_proved: missed.iter().any(|(_, proved)| *proved) })
 }
 
 fn count_groups(catalogue: &Catalogue<'_>) -> usize {
@@ -398,6 +404,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn reasons(
         &mut self,
         solution: &Solution,
+        frame: &Frame,
         lots: &[usize],
         given_up: &GivenUp,
     ) -> BTreeMap<JobId, LeftOut> {
@@ -408,7 +415,16 @@ impl<'a, 'm> Tender<'a, 'm> {
             Vec::from_iter(open.iter().copied().filter(|&job| self.market.withheld(lots[job]).is_none()));
         let Tender { market, catalogue, without_time, unfit, .. } = self;
         let unfit = unfit.keys().copied().collect();
-        let mut reasons = Reasons { market, catalogue, given_up, without_time, unfit, open, proofs: 0 };
+        let request = market.request;
+        let is_news = |job: &JobId| {
+            let goal = &catalogue.goals[*job];
+            goal.worth != Worth::IMPLIED
+                && request.jobs.find(&goal.lot.goal).is_none_or(|it| !request.given_up.contains(&it))
+        };
+        let new = Vec::from_iter(solution.left_out.iter().copied().filter(is_news));
+        let fits_alone = fit_alone(catalogue, frame, &new);
+        let mut reasons =
+            Reasons { market, catalogue, given_up, without_time, unfit, open, fits_alone, proofs: 0 };
         explained.into_iter().filter_map(|job| Some((job, reasons.of(job)?))).collect()
     }
 

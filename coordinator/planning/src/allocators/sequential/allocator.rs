@@ -4,7 +4,9 @@ use super::sale::Reached;
 use super::take_back::sell_around_dead_ends;
 use crate::allocators::allocator::{Allocating, Allocator};
 use crate::allocators::attempts::{Attempts, Failure, Sold};
-use crate::plan::request::{Effort, LeftOut, Scope};
+use crate::jobs::Cause;
+use crate::plan::left_out::LeftOut;
+use crate::plan::request::{Effort, Scope};
 use crate::plan::stages::PlanningStage;
 
 /// How often the sequential auction starts again with the failed lots first. Each time costs a whole further auction.
@@ -65,13 +67,11 @@ pub(crate) async fn give_up_late_lots(attempts: &mut Attempts<'_>) -> Result<(),
         let failed = std::mem::take(&mut attempts.failed);
         let Some(late) = failed.into_iter().find(|lot| !attempts.dropped.contains_key(lot)) else { break };
         let (task, lot) = (attempts.market().task, &attempts.lots[late]);
-        let reason = match task.deadline(lot) {
-            Some(due) => {
-                crowded_out(&task.job_name(lot), &task.jobs().time_text(due.time), task.model.has_shifts())
-            }
-            None => LeftOut::new(attempts.why.clone(), false),
+        let cause = match task.deadline(lot) {
+            Some(_) => task.does_not_fit(lot, false),
+            None => task.plainest(lot, Cause::Explained { text: attempts.why.clone() }),
         };
-        attempts.dropped.insert(late, reason);
+        attempts.dropped.insert(late, LeftOut::new(cause, false));
         if let Err(Failure::Final(end)) = SequentialAuction::once(attempts).await {
             return Err(Failure::Final(end));
         }

@@ -7,6 +7,7 @@ use crate::allocators::attempts::{Attempts, Failure, Sold};
 use crate::allocators::report::{Report, Shape};
 use crate::bidding::exchange::Course;
 use crate::bidding::market::Market;
+use crate::jobs::Cause;
 use crate::mission::result::Origin;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::eliminate::without_needless_steps;
@@ -15,7 +16,11 @@ use crate::plan::{Invalid, Plan};
 
 impl<'a> Attempts<'a> {
     /// Sells all open lots one after the other.
-    pub(crate) fn sell_in_turn(&mut self, market: Market<'a>, reached: Reached) -> Course<'_, Result<Sold<'a>, Failure>> {
+    pub(crate) fn sell_in_turn(
+        &mut self,
+        market: Market<'a>,
+        reached: Reached,
+    ) -> Course<'_, Result<Sold<'a>, Failure>> {
         self.sell(market, Report::of(PlanningStage::Sequential.name()), reached, Method::Sequential)
     }
 
@@ -54,8 +59,9 @@ impl<'a> Attempts<'a> {
                 market.bundle().await;
             }
             // Recharging for later work is not needless.
-            let may_be_shortened =
-                market.draft.state.values.is_empty() && !report.is_scheduled() && !self.request.has_own_planner;
+            let may_be_shortened = market.draft.state.values.is_empty()
+                && !report.is_scheduled()
+                && !self.request.has_own_planner;
             let shortened =
                 may_be_shortened.then(|| without_needless_steps(&market.task, market.draft.clone()));
             let origin = if market.joint { Origin::Joint } else { Origin::Robots };
@@ -94,7 +100,12 @@ impl<'a> Attempts<'a> {
     }
 
     /// Says whether all lots that were left out are proved unreachable, or withheld by the user's allocator. Where all are needed, such a proof is final.
-    fn note_left_out(&mut self, market: &Market<'_>, report: &Report, are_needed: bool) -> Result<bool, Failure> {
+    fn note_left_out(
+        &mut self,
+        market: &Market<'_>,
+        report: &Report,
+        are_needed: bool,
+    ) -> Result<bool, Failure> {
         let mut is_complete = true;
         for (&lot, left_out) in market.task.left_out.range(..self.lots.len()).rev() {
             if report.passed_over().contains(&lot) {
@@ -103,10 +114,11 @@ impl<'a> Attempts<'a> {
                 self.dropped.insert(lot, left_out.clone());
             } else if !left_out.proved {
                 is_complete = false;
-                self.fail(lot, &left_out.why);
+                self.fail(lot, &market.task.in_words(&self.lots[lot], &left_out.cause));
             } else if are_needed {
-                let whole = market.prover().refute_subgoal(&self.lots[lot]);
-                let why = whole.unwrap_or_else(|| left_out.why.clone());
+                let is_explained = matches!(left_out.cause, Cause::Explained { .. });
+                let whole = is_explained.then(|| market.prover().refute_subgoal(&self.lots[lot])).flatten();
+                let why = whole.unwrap_or_else(|| market.task.in_words(&self.lots[lot], &left_out.cause));
                 return Err(Failure::Final(NoAllocation::Infeasible(why)));
             } else {
                 self.dropped.insert(lot, left_out.clone());

@@ -6,15 +6,17 @@ use std::sync::atomic::Ordering;
 use lamma_planner::{Countdown, GroundAct};
 
 use super::named::{Reservation, step_of_other};
+use crate::allocators::report::Report;
 use crate::bidding::exchange::{Course, Stage};
 use crate::bidding::market::{BidRecord, Market, View};
-use crate::allocators::report::Report;
+use crate::jobs::Cause;
 use crate::operations::Unfit;
 use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
+use crate::plan::left_out::LeftOut;
 use crate::plan::lots::{Lot, depths};
 use crate::plan::milestone::needs_milestone;
-use crate::plan::request::{LeftOut, Scope};
+use crate::plan::request::Scope;
 use crate::plan::stages::PlanningStage;
 use crate::plan::trace::Trace;
 use crate::proof::unreachable::is_unreachable;
@@ -41,8 +43,12 @@ pub(crate) enum Reached {
 }
 
 /// Has the scheduler extend a market's plan by a wave of lots. The second list has the lots whose final places count.
-pub(crate) type ScheduleWave =
-    for<'s, 'a> fn(&'s mut Market<'a>, &'s [usize], &'s [usize], Countdown) -> Course<'s, Result<Report, Unfit>>;
+pub(crate) type ScheduleWave = for<'s, 'a> fn(
+    &'s mut Market<'a>,
+    &'s [usize],
+    &'s [usize],
+    Countdown,
+) -> Course<'s, Result<Report, Unfit>>;
 
 /// How lots are awarded.
 #[derive(Clone, Copy)]
@@ -76,8 +82,7 @@ impl Market<'_> {
                 self.sell_together(subgoal, reached).await?;
             }
             // A robot goes to its final place after all its work.
-            let depth_of =
-                |it: usize| if subgoals[it].final_place_of().is_some() { deepest } else { depths[it] };
+            let depth_of = |it: usize| if subgoals[it].final_place.is_some() { deepest } else { depths[it] };
             let due = |&lot: &usize| {
                 depth_of(self.task.lots[lot].subgoal) == depth && kept.get(lot).is_none_or(Option::is_none)
             };
@@ -88,7 +93,8 @@ impl Market<'_> {
             let stages = self.stages(wave).await;
             let count = stages.len();
             for (number, stage) in (1..).zip(stages) {
-                self.sell_stage(stage, depth == deepest && number == count, first, reached, method, report).await?;
+                self.sell_stage(stage, depth == deepest && number == count, first, reached, method, report)
+                    .await?;
             }
         }
         self.exchange.enter(Stage::Planning).await;
@@ -169,9 +175,10 @@ impl Market<'_> {
         let after = &self.request.subgoals[self.task.lots[lot].subgoal].after;
         let task = &mut self.task;
         let earlier = task.left_out.iter().find(|(other, _)| after.contains(&task.lots[**other].subgoal));
-        let Some((&other, &LeftOut { proved, .. })) = earlier else { return true };
-        let why = format!("{} must wait for {}", task.text(&task.lots[lot]), task.text(&task.lots[other]));
-        task.left_out.insert(lot, LeftOut::new(why, proved));
+        let Some((&other, LeftOut { cause, proved, .. })) = earlier else { return true };
+        let cause =
+            Cause::Predecessor { name: task.job_name(&task.lots[other]), cause: Box::new(cause.clone()) };
+        task.left_out.insert(lot, LeftOut::new(cause, *proved));
         false
     }
 
@@ -241,7 +248,7 @@ impl Market<'_> {
             }
             lot = Lot::all([&lot].into_iter().chain(undone));
         };
-        self.task.left_out.insert(index, left_out);
+        self.task.leave_out(index, left_out);
         if self.request.scope == Scope::Everything || self.task.cancel.load(Ordering::Relaxed) {
             return Err(Unsold::LeftOut);
         }
@@ -251,11 +258,14 @@ impl Market<'_> {
             .into_iter()
             .filter(|_| self.request.scope == Scope::BestEffort)
         {
-            if self.prover().refute_quickly(&part).is_none() {
-                self.task.lots.push(part);
-                self.bid_records.push(BidRecord::default());
-                Box::pin(self.sell(self.task.lots.len() - 1, Reached::Protected)).await?;
+            if let Some(cause) = self.prover().refute_quickly(&part) {
+                let cause = self.task.plainest(&part, cause);
+                self.task.left_out.entry(index).or_default().facts.push((part.goal, cause));
+                continue;
             }
+            self.task.lots.push(part);
+            self.bid_records.push(BidRecord::default());
+            Box::pin(self.sell(self.task.lots.len() - 1, Reached::Protected)).await?;
         }
         Ok(())
     }
@@ -327,11 +337,11 @@ impl Market<'_> {
         if let Some(nothing) = self.trial(lot, &[]) {
             return Ok(nothing);
         }
-        let unproved = |why| LeftOut::new(why, false);
-        let proved = |why| LeftOut::new(why, true);
+        let unproved = |why| LeftOut::explained(why, false);
+        let proved = |why| LeftOut::explained(why, true);
         let own = self.task.lots[index].clone();
         if self.request.scope == Scope::KeptOnly {
-            return Err(unproved(format!("this recovery policy does not replan {}", self.task.text(&own))));
+            return Err(LeftOut::new(Cause::NotReplanned, false));
         }
         if let Some(member) = self.task.absent_in(&own)
             && is_unreachable(self.model, &self.focus, &own.goal, &self.request.available)
@@ -349,8 +359,8 @@ impl Market<'_> {
         if let Some(why) = self.exchange.failure() {
             return Err(unproved(why));
         }
-        if let Some(why) = self.prover().refute_quickly(&own) {
-            return Err(proved(why));
+        if let Some(cause) = self.prover().refute_quickly(&own) {
+            return Err(LeftOut::new(cause, true));
         }
         if let Some(trial) = self.offer_to_coalition(index, lot, View::Focused).await {
             return Ok(trial);

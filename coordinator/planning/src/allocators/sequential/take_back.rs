@@ -1,9 +1,9 @@
 //! The sequential auction's first attempt, which starts again whenever an award has made another lot unreachable.
 
+use super::sale::Reached;
 use crate::allocators::attempts::{Attempts, Failure, Sold};
 use crate::bidding::barred::Barred;
 use crate::bidding::market::Market;
-use super::sale::Reached;
 
 /// How many awards are taken back. Each costs a whole further auction.
 const MOST_BARS: usize = 4;

@@ -13,6 +13,11 @@ pub use deviation::{Deviation, DeviationCode};
 pub use lamma_protocol::record::{JobResult, JobState};
 pub use tidy::{LeftFact, TidyResult};
 
+/// A job's position in the [table of jobs](crate::jobs), and in a result's `jobs`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct JobId(pub usize);
+
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -180,6 +185,9 @@ pub struct ActionResult {
     pub action: String,
     /// With what: the acting robot is left out.
     pub args: Vec<String>,
+    /// The jobs that it does. Only the coordinator's own history has them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<JobId>,
 }
 
 fn one() -> f64 {

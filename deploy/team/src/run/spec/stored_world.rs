@@ -5,6 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+use crate::run::task::TaskCell;
 use crate::run::user_world::Location;
 use crate::run::world::PddlFiles;
 
@@ -40,6 +41,8 @@ pub(crate) fn point_to(files: &mut PddlFiles, copy: &Path) {
     }
     files.domain = domain;
     files.problem = problem;
+    // An edit replaces the copy under the same path.
+    files.loaded = TaskCell::default();
 }
 
 pub(crate) fn read(files: &PddlFiles) -> io::Result<Contents> {

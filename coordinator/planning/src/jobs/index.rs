@@ -1,4 +1,5 @@
-//! What people call the job that achieves a fact, and when it is due. Both are read from the actions that achieve the fact.
+//! What people call the job that achieves a fact, where it is done and when it is due. All that is read from the actions that
+//! achieve the fact.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,11 +8,12 @@ use lamma_pddl::ast::{
 };
 use lamma_pddl::durative::DurativeAction;
 use lamma_pddl::{Name, Timing};
-use lamma_planner::{GroundAct, WorldState};
+use lamma_planner::{GroundAct, Literal, WorldState};
 use lamma_roles::{Role, Roles};
 use lamma_structure::actions::{effects, fluents};
 use lamma_structure::{Objective, written};
 
+use crate::mission::parts::condition_of;
 use crate::team::Team;
 
 /// The latest end of every step that achieves a fact.
@@ -27,21 +29,32 @@ struct Achiever {
     action: Name,
     params: Vec<Name>,
     args: Vec<Term>,
-    /// Whether the effect has no condition, and the step is therefore known to achieve the fact.
-    is_certain: bool,
+    /// The static conditions that tie the robot's place to other parameters, each with the position of that place.
+    sites: Vec<(Atom, usize)>,
     /// The conditions that only timed literals change, each with its truth, and whether it is needed until the end.
     windows: Vec<(Atom, bool, bool)>,
     /// `None` unless it is fixed by the arguments.
     duration: Option<NumericExpr>,
 }
 
+/// The effects of an action that have no condition, each with the truth that it gives its fact.
+struct SureEffects {
+    params: Vec<Name>,
+    atoms: Vec<(Atom, bool)>,
+}
+
 pub struct JobIndex {
     /// By predicate.
     achievers: BTreeMap<Name, Vec<Achiever>>,
+    /// By action.
+    sure_effects: BTreeMap<Name, SureEffects>,
+    /// The predicates and functions that can change.
+    changing: BTreeSet<Name>,
     /// The last change of each fact that no action changes.
     last_changes: BTreeMap<GroundAtom, (f64, bool)>,
+    /// By robot.
+    shift_ends: BTreeMap<Name, f64>,
     roles: Roles,
-    is_in_seconds: bool,
 }
 
 /// The fact that a condition consists of.
@@ -50,7 +63,15 @@ pub fn only_fact(condition: &Condition) -> Option<GroundAtom> {
     ground(&atom.predicate, &atom.args, &BTreeMap::new())
 }
 
-pub(super) fn ground(symbol: &Name, terms: &[Term], bound: &BTreeMap<&Name, &Name>) -> Option<GroundAtom> {
+/// The fact, or the negated fact, that a condition consists of.
+pub fn only_literal(condition: &Condition) -> Option<Literal> {
+    match condition.conjuncts()[..] {
+        [Condition::Not(inner)] => Some(Literal { atom: only_fact(inner)?, holds: false }),
+        _ => Some(Literal { atom: only_fact(condition)?, holds: true }),
+    }
+}
+
+pub(crate) fn ground(symbol: &Name, terms: &[Term], bound: &BTreeMap<&Name, &Name>) -> Option<GroundAtom> {
     let object = |term: &Term| match term {
         Term::Constant(object) => Some(object.clone()),
         Term::Variable(variable) => bound.get(variable).copied().cloned(),
@@ -69,30 +90,52 @@ impl JobIndex {
             }
         }
         let timed = BTreeSet::from_iter(last_changes.keys().map(|fact| &fact.predicate));
+        let mut changing = changed.clone();
+        changing.extend(timed.iter().map(|&predicate| predicate.clone()));
+        changing.extend(team.domain.axioms.iter().map(|axiom| axiom.head.name.clone()));
+        let (roles, mut sure_effects) = (Roles::of(&team.domain), BTreeMap::new());
         let mut achievers: BTreeMap<Name, Vec<Achiever>> = BTreeMap::new();
         for action in
             team.domain.actions.iter().filter(|it| team.members.iter().any(|member| member.can(&it.name)))
         {
             let durative = timing.durative.iter().find(|durative| durative.name == action.name);
-            let certain = action.effect.conjuncts();
+            let params = Vec::from_iter(action.params.iter().map(|param| param.name.clone()));
+            let mut atoms = Vec::new();
+            for effect in action.effect.conjuncts() {
+                match effect {
+                    Effect::Add(atom) => atoms.push((atom.clone(), true)),
+                    Effect::Delete(atom) => atoms.push((atom.clone(), false)),
+                    _ => {}
+                }
+            }
+            sure_effects.insert(action.name.clone(), SureEffects { params: params.clone(), atoms });
             for effect in effects(&action.effect) {
                 let Effect::Add(atom) = effect else { continue };
                 achievers.entry(atom.predicate.clone()).or_default().push(Achiever {
                     action: action.name.clone(),
-                    params: action.params.iter().map(|param| param.name.clone()).collect(),
+                    params: params.clone(),
                     args: atom.args.clone(),
-                    is_certain: certain.contains(&effect),
+                    sites: sites(action, &roles, &changing),
                     windows: windows(action, durative, &timed),
                     duration: fixed_duration(durative, &changed),
                 });
             }
         }
-        JobIndex {
-            achievers,
-            last_changes,
-            roles: Roles::of(&team.domain),
-            is_in_seconds: timing.is_in_seconds,
+        let robots = BTreeSet::from_iter(team.members.iter().map(|member| &member.name));
+        let mut shift_ends = BTreeMap::new();
+        for (fact, &(time, holds)) in &last_changes {
+            if let [robot] = &fact.args[..]
+                && !holds
+                && robots.contains(robot)
+            {
+                shift_ends.insert(robot.clone(), time);
+            }
         }
+        JobIndex { achievers, sure_effects, changing, last_changes, shift_ends, roles }
+    }
+
+    pub(super) fn changing(&self) -> &BTreeSet<Name> {
+        &self.changing
     }
 
     /// The achievers that can add a fact, each with what that says about its parameters.
@@ -123,6 +166,10 @@ impl JobIndex {
         self.roles.handling(action).is_some()
     }
 
+    pub fn only_picks_loads_up(&self, action: &Name) -> bool {
+        self.roles.handling(action).is_some_and(|handling| handling.picked > 0 && handling.dropped == 0)
+    }
+
     pub fn is_move(&self, action: &Name) -> bool {
         self.roles.moves().contains(action)
     }
@@ -132,30 +179,74 @@ impl JobIndex {
         self.roles.is_position(&fact.predicate) && self.load(fact).is_none()
     }
 
-    /// Such as `wash panel1` or `carry fuse1`. It is the fact itself unless one action achieves that.
-    pub fn name(&self, fact: &GroundAtom) -> String {
-        let actions =
+    /// Such as `wash panel1` or `carry fuse1`. It is the literal itself unless one action achieves that.
+    pub fn name(&self, literal: &Literal) -> String {
+        let fact = &literal.atom;
+        let mut actions =
             BTreeSet::from_iter(self.achievers(fact).map(|(achiever, _)| written(&achiever.action)));
+        if !literal.holds {
+            let deletes = |(atom, holds): &(Atom, bool)| !holds && atom.predicate == fact.predicate;
+            let deleting = self.sure_effects.iter().filter(|(_, effects)| effects.atoms.iter().any(deletes));
+            actions = deleting.map(|(action, _)| written(action)).collect();
+        }
         match (self.load(fact), actions.first()) {
-            _ if self.is_position(fact) => fact.to_string(),
-            (Some(load), _) => format!("carry {load}"),
-            (None, Some(&verb)) if actions.len() == 1 => {
+            (Some(load), _) if literal.holds => format!("carry {load}"),
+            (None, Some(&verb)) if actions.len() == 1 && !self.is_position(fact) => {
                 Vec::from_iter([verb].into_iter().chain(fact.args.iter().map(Name::as_str))).join(" ")
             }
-            (None, _) => fact.to_string(),
+            _ => condition_of(literal).to_string(),
         }
+    }
+
+    /// Where a fact is achieved, or where it puts its load. `None` unless the state's static facts allow exactly one place.
+    pub fn place<'s>(&self, fact: &'s GroundAtom, state: &'s WorldState) -> Option<&'s Name> {
+        if let (Some(load), [one, other]) = (self.load(fact), &fact.args[..]) {
+            return Some(if load == one { other } else { one });
+        }
+        let mut places = BTreeSet::new();
+        for (achiever, bound) in self.achievers(fact) {
+            for (atom, position) in &achiever.sites {
+                let known = |term: &Term| match term {
+                    Term::Constant(object) => Some(object.clone()),
+                    Term::Variable(variable) => bound.get(variable).copied().cloned(),
+                };
+                let first = GroundAtom::new(atom.predicate.clone(), atom.args.iter().map_while(known));
+                let later = state.facts.range(&first..);
+                let alike = later
+                    .take_while(|it| it.predicate == first.predicate && it.args.starts_with(&first.args));
+                places.extend(alike.take(2).filter_map(|it| it.args.get(*position)));
+            }
+        }
+        places.pop_first().filter(|_| places.is_empty())
+    }
+
+    /// When a robot's working hours end for good.
+    pub fn shift_end(&self, robot: &Name) -> Option<f64> {
+        self.shift_ends.get(robot).copied()
+    }
+
+    /// The least duration of a step that achieves a fact, or 0 if that depends on more than the fact.
+    pub fn least_work(&self, fact: &GroundAtom, state: &WorldState) -> f64 {
+        let work = |(achiever, bound): (&Achiever, _)| {
+            achiever.duration.as_ref().and_then(|duration| value(duration, &bound, &[state])).unwrap_or(0.0)
+        };
+        self.achievers(fact).map(work).reduce(f64::min).unwrap_or(0.0)
     }
 
     pub fn may_add(&self, action: &Name, predicate: &Name) -> bool {
         self.achievers.get(predicate).is_some_and(|all| all.iter().any(|it| it.action == *action))
     }
 
-    /// The facts of a predicate that a step is sure to add.
-    pub fn added_by(&self, act: &GroundAct, predicate: &Name) -> impl Iterator<Item = GroundAtom> {
-        let own = self.achievers.get(predicate).into_iter().flatten();
-        own.filter(|it| it.is_certain && it.action == act.action).filter_map(move |achiever| {
-            ground(predicate, &achiever.args, &achiever.params.iter().zip(&act.args).collect())
-        })
+    /// The literals that a step is sure to bring about.
+    pub fn sure_effects(&self, act: &GroundAct) -> Vec<Literal> {
+        let Some(SureEffects { params, atoms }) = self.sure_effects.get(&act.action) else {
+            return Vec::new();
+        };
+        let bound = params.iter().zip(&act.args).collect();
+        let literal = |(atom, holds): &(Atom, bool)| {
+            Some(Literal { atom: ground(&atom.predicate, &atom.args, &bound)?, holds: *holds })
+        };
+        atoms.iter().filter_map(literal).collect()
     }
 
     /// The deadline of a fact, seen from a state at the time `now`. An observation may have reopened a window there.
@@ -194,11 +285,27 @@ impl JobIndex {
         };
         achiever.windows.iter().filter_map(closing).collect()
     }
+}
 
-    /// A time or a duration for a message, without the thousandths that separate dependent steps.
-    pub fn time_text(&self, time: f64) -> String {
-        format!("{}{}", (time * 10.0).round() / 10.0, if self.is_in_seconds { " s" } else { "" })
+/// The static conditions of an action on the place of its robot.
+fn sites(action: &Action, roles: &Roles, changing: &BTreeSet<Name>) -> Vec<(Atom, usize)> {
+    let mut atoms = Vec::new();
+    for condition in action.precondition.conjuncts() {
+        if let Condition::Atom(atom) = condition {
+            atoms.push(atom);
+        }
     }
+    let place = atoms.iter().find_map(|atom| {
+        let subject = roles.subject(&atom.predicate, &Role::Position).filter(|_| atom.args.len() == 2)?;
+        Some(&atom.args[1 - subject])
+    });
+    let mut sites = Vec::new();
+    for atom in atoms.iter().filter(|atom| !changing.contains(&atom.predicate)) {
+        if let Some(position) = atom.args.iter().position(|term| Some(term) == place) {
+            sites.push(((*atom).clone(), position));
+        }
+    }
+    sites
 }
 
 fn windows(
@@ -231,7 +338,7 @@ fn fixed_duration(durative: Option<&DurativeAction>, changed: &BTreeSet<Name>) -
 }
 
 /// `None` if the expression has a parameter that is not bound, or a function that none of the states has.
-pub(super) fn value(
+pub(crate) fn value(
     expression: &NumericExpr,
     bound: &BTreeMap<&Name, &Name>,
     states: &[&WorldState],

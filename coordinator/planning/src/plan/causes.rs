@@ -1,0 +1,82 @@
+//! The causes for which a task's lots are left out, as far as they follow from its robots.
+
+use lamma_pddl::Name;
+use lamma_protocol::timing::Rounding;
+
+use super::left_out::{LeftOut, is_able};
+use super::lots::Lot;
+use super::task::DecomposedTask;
+use crate::jobs::index::only_fact;
+use crate::jobs::{Cause, Reason, Wording};
+
+impl DecomposedTask<'_> {
+    pub(crate) fn wording(&self) -> Wording<'_> {
+        let rounding = Rounding { is_in_seconds: self.model.timing.is_in_seconds };
+        Wording { jobs: &self.request.jobs, rounding }
+    }
+
+    /// Why a lot is left out, for the end of an auction that has no plan.
+    pub(crate) fn in_words(&self, lot: &Lot, cause: &Cause) -> String {
+        self.wording().shortfall(&self.job_name(lot), &Reason::new(self.request.now, cause.clone()))
+    }
+
+    /// Leaves a lot out for a planner's reason, or for a plainer one.
+    pub(crate) fn leave_out(&mut self, lot: usize, mut left_out: LeftOut) {
+        left_out.cause = self.plainest(&self.lots[lot], left_out.cause);
+        self.left_out.insert(lot, left_out);
+    }
+
+    /// A planner explains in the terms of the PDDL. A shift's end says more, and so does any robot to a site's author.
+    pub(crate) fn plainest(&self, lot: &Lot, cause: Cause) -> Cause {
+        let is_site = self.request.jobs.is_site();
+        let (Cause::Explained { .. }, Some(fact)) = (&cause, only_fact(&lot.goal)) else { return cause };
+        if let Some(robot) = &self.request.subgoals[lot.subgoal].final_place {
+            let shift_end = self.index().shift_end(robot);
+            let place =
+                Vec::from_iter(fact.args.iter().filter(|arg| *arg != robot).map(Name::as_str)).join(" ");
+            if is_site || shift_end.is_some() {
+                return Cause::FinalPlace { robot: robot.clone(), place, shift_end };
+            }
+        }
+        if is_site { self.no_robot(lot, false) } else { cause }
+    }
+
+    /// The cause for a job that no available robot has a plan for.
+    pub(crate) fn no_robot(&self, lot: &Lot, needs_crew: bool) -> Cause {
+        let (mut lost, mut shifts) = (Vec::new(), Vec::new());
+        let (request, model, index) = (self.request, self.model, self.index());
+        let Some(fact) = only_fact(&lot.goal) else { return Cause::NoRobot { lost, shifts, needs_crew } };
+        let earliest_end = request.now + index.least_work(&fact, &request.state);
+        for &member in &request.lost {
+            if is_able(model, index, member, &fact) {
+                lost.push(model.name(member).clone());
+            }
+        }
+        for &member in &request.available {
+            if let Some(end) = index.shift_end(model.name(member)).filter(|end| *end <= earliest_end)
+                && is_able(model, index, member, &fact)
+            {
+                shifts.push((model.name(member).clone(), end));
+            }
+        }
+        Cause::NoRobot { lost, shifts, needs_crew }
+    }
+
+    /// The cause for a job that some robot has steps for, but no time.
+    pub(crate) fn does_not_fit(&self, lot: &Lot, is_tried_alone: bool) -> Cause {
+        let deadline = self.deadline(lot).map(|it| it.time);
+        let (model, index, mut shifts) = (self.model, self.index(), Vec::new());
+        if let Some(fact) = only_fact(&lot.goal).filter(|_| model.has_shifts()) {
+            for &member in self.request.available.iter().filter(|&&it| is_able(model, index, it, &fact)) {
+                let robot = model.name(member);
+                let Some(end) = index.shift_end(robot).filter(|end| deadline.is_none_or(|due| *end < due))
+                else {
+                    shifts.clear();
+                    break;
+                };
+                shifts.push((robot.clone(), end));
+            }
+        }
+        Cause::DoesNotFit { deadline, shifts, is_tried_alone }
+    }
+}
