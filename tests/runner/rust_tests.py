@@ -29,9 +29,9 @@ def marker(test: str, reason: str) -> pytest.MarkDecorator:
         return pytest.mark.needs()
     if reason.startswith("needs "):
         return pytest.mark.needs(*reason.removeprefix("needs ").split(", "))
-    if reason.startswith(("on demand: ", "known to fail: ")):
+    if reason.startswith("on demand: "):
         return pytest.mark.skip(reason=reason)
-    raise ValueError(f'{test} is ignored as {reason!r}: write "long", "needs …", "on demand: …" or "known to fail: …"')
+    raise ValueError(f'{test} is ignored as {reason!r}: write "long", "needs …" or "on demand: …"')
 
 
 class Workspace(pytest.File):

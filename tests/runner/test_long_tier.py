@@ -17,7 +17,7 @@ FILES = {
         #[test] #[ignore = "long"] fn leaves_early() { std::process::exit(0) }
         #[test] #[ignore = "needs Python, python:absent"] fn lacks_a_module() {}
         #[test] #[ignore = "needs third-party data"] fn lacks_data() {}
-        #[test] #[ignore = "known to fail: always"] fn known() { panic!() }
+        #[test] #[ignore = "on demand: a measurement"] fn measures() { panic!() }
     """,
     "conftest.py": "import long_tier\nlong_tier.IMPORTS['test_module'] = ['python:absent']",
     "test_module.py": "import absent\ndef test_one(): pass\ndef test_two(): pass",
@@ -38,7 +38,7 @@ def test_only_a_test_that_has_run_passes(tmp_path, settings, if_missing):
         "wrong": "FAILED",
         "leaves_early": "FAILED",
         "lacks_data": "SKIPPED",
-        "known": "SKIPPED",
+        "measures": "SKIPPED",
         "lacks_a_module": if_missing,
         "test_one": if_missing,
         "test_two": if_missing,

@@ -23,6 +23,7 @@ pub struct Generated {
     /// The number of robots.
     pub robots: usize,
     /// The number of jobs, including those that `[work]` implies.
+    /// As in a result, the implied ones do not count.
     pub jobs: usize,
     /// Sentences about what the world leaves out or approximates.
     pub notes: Vec<String>,
@@ -69,7 +70,8 @@ fn generate_from(file: &Path, text: &str, folder: &Path) -> Result<Generated, Wo
         .ok_or_else(|| WorldError::Invalid { path: file.to_owned(), message: TOO_LARGE.into() })?;
     write_generated(folder, &files)?;
     let notes = notes(&site, &network).iter().map(|note| printable(note)).collect();
-    Ok(Generated { places: site.places.len(), robots: site.robots.len(), jobs: site.jobs.len(), notes })
+    let jobs = site.jobs.iter().filter(|job| !job.is_implied).count();
+    Ok(Generated { places: site.places.len(), robots: site.robots.len(), jobs, notes })
 }
 
 fn notes(site: &Site, network: &Network) -> Vec<String> {

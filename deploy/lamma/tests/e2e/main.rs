@@ -29,6 +29,7 @@ mod household_plans;
 mod ill_models;
 mod instructions;
 mod interfaces;
+mod jobs;
 mod layouts;
 mod library;
 mod looking;

@@ -259,6 +259,17 @@ fn only_preferences_that_fit_are_kept() {
 
 #[test]
 #[ignore = "long"]
+fn steps_overlap_for_a_reward_in_a_team_of_any_size() {
+    let goal = "(:goal (and (washed a) (preference pb (washed b)))) (:metric minimize (is-violated pb))";
+    let only_husky = WASH.replace("(over all (may ?x))", "(and (over all (may ?x)) (at start (fresh ?r)))");
+    let folder = yard(&only_husky, "husky ivy jay kit lee", &format!("(fresh husky) {DUE}"), goal);
+    allow_overlaps(&folder);
+    let (code, result) = run(&folder, &[]);
+    assert_eq!((code, overlaps(&result)), (0, vec!["wash wash".to_owned()]), "{result}");
+}
+
+#[test]
+#[ignore = "long"]
 fn the_fault_judge_keeps_the_rule() {
     let folder = yard(WASH, "husky ivy", DUE, "(:goal (and (washed a) (washed b)))");
     let (_, result) = in_world(&folder, "fault", &["--fault", "kill ivy at time 0"]);

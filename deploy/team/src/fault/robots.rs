@@ -17,7 +17,9 @@ pub trait RobotSource {
     fn names(&self) -> Vec<&str>;
     /// This may parse a world.
     fn kinds(&self) -> Kinds<'_>;
-    /// So may this.
+    /// The kinds that the user has not written, which no message offers.
+    fn generated_kinds(&self) -> Vec<String>;
+    /// This may parse a world too.
     fn resolver(&self) -> Resolver;
 }
 
@@ -72,7 +74,7 @@ impl<'a> Robots<'a> {
     pub(super) fn of_kind(&self, word: &str) -> Result<&[&'a str], String> {
         let singular = self.kinds().get(&word.to_lowercase()).map(Vec::as_slice);
         singular.or_else(|| self.of_plural(word)).ok_or_else(|| {
-            let known = Vec::from_iter(self.kinds().keys().map(String::as_str));
+            let known = self.written_kinds();
             if known.is_empty() {
                 return format!(
                     "the team has no kind of robot named `{word}`, since its robots have no types"
@@ -98,7 +100,7 @@ impl<'a> Robots<'a> {
                 plural(&kind)
             );
         }
-        let plurals = Vec::from_iter(self.kinds().keys().map(|kind| plural(kind)));
+        let plurals = Vec::from_iter(self.written_kinds().into_iter().map(plural));
         let hint = nearest::hint(word, members.iter().copied().chain(plurals.iter().map(String::as_str)));
         let kinds = if plurals.is_empty() {
             String::new()
@@ -106,6 +108,11 @@ impl<'a> Robots<'a> {
             format!("; its kinds are {}", plurals.join(", "))
         };
         format!("the team has no member named `{word}`; its members are {}{kinds}{hint}", members.join(", "))
+    }
+
+    fn written_kinds(&self) -> Vec<&str> {
+        let generated = self.source.map_or_default(RobotSource::generated_kinds);
+        self.kinds().keys().filter(|kind| !generated.contains(kind)).map(String::as_str).collect()
     }
 
     fn kinds(&self) -> &Kinds<'a> {

@@ -25,6 +25,17 @@ impl RobotSource for WorldSource {
         }
     }
 
+    /// In a site, these are the types between `robot` and the kinds.
+    fn generated_kinds(&self) -> Vec<String> {
+        let Some(world) = self.user_world().ok().flatten().filter(|world| world.is_site()) else {
+            return Vec::new();
+        };
+        let types = &world.task.domain.types;
+        let parents = BTreeSet::from_iter(types.iter().flat_map(|it| &it.types));
+        let between = types.iter().filter(|it| parents.contains(&it.name) && it.types != ["object"]);
+        between.map(|it| it.name.as_str().to_lowercase()).collect()
+    }
+
     fn resolver(&self) -> Resolver {
         let names = WrittenNames::of(self);
         Box::new(move |fault| names.resolved_in_fault(fault))

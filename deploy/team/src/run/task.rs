@@ -67,3 +67,24 @@ impl<Settings> fmt::Debug for TaskCell<Settings> {
         f.debug_struct("TaskCell").finish_non_exhaustive()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use lamma_world::Shipped;
+
+    use crate::run::user_world::UserWorld;
+    use crate::run::world::WorldSource;
+
+    #[test]
+    fn no_question_reads_the_files_again() {
+        let folder = std::env::temp_dir().join(format!("lamma-loaded-task-{}", std::process::id()));
+        Shipped::ALL[0].write(&folder, 2, 2, 0).unwrap();
+        let mut source = WorldSource::of_world(UserWorld::folder(&folder).unwrap(), None).unwrap();
+        std::fs::remove_dir_all(&folder).unwrap();
+
+        let copy = source.clone();
+        assert!(copy.world(0).is_ok() && copy.timing().is_ok() && copy.constraints().is_ok());
+        source.forget_files();
+        assert!(source.world(0).is_err());
+    }
+}

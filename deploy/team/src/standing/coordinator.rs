@@ -60,7 +60,7 @@ pub fn coordinate(
         has_slow_model: is_served(&spec.lm),
         parallel_readings: parallel_readings(&spec.lm),
         reconsiders: spec.method.refinements > 0 && !matches!(*decomposer.world, World::Household(_)),
-        ..decomposer.user_world.as_ref().map(rules).unwrap_or_default()
+        ..decomposer.user_world.as_deref().map(rules).unwrap_or_default()
     };
     let machine = machine.with_rules(rules);
     let shared = Arc::new((Mutex::new(planner), decomposer));
@@ -219,7 +219,7 @@ impl Decomposer {
         let exists =
             |name: &str| team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name);
         let robots = team.members.iter().filter(|member| exists(member.name.as_str()));
-        let Some(mut world) = self.user_world.clone() else {
+        let Some(mut world) = self.user_world.as_deref().cloned() else {
             let robots: Vec<_> = robots.map(|robot| robot.name.clone()).collect();
             return Ok(Vocabulary::new(&team.domain, &team.objects, &robots).at_start(Some(SPOKEN_UNIT)));
         };

@@ -169,6 +169,16 @@ fn two_rewards_displace_a_denser_one_but_no_required_job() {
 }
 
 #[test]
+fn a_job_fits_alone_only_together_with_its_predecessors() {
+    let mut problem = team(1, 2);
+    for (duration, after) in [(60, &[][..]), (60, &[]), (60, &[0]), (40, &[0])] {
+        let operation = Operation { latest: 100 - duration, ..Operation::at(Site(1), duration) };
+        add(&mut problem, &[operation], &[&[0]], after);
+    }
+    assert_eq!(fit_alone(&problem, &[0, 1, 2, 3].map(JobId)), Some(vec![true, true, false, true]));
+}
+
+#[test]
 fn an_implied_job_is_done_only_for_a_reward_that_pays_for_both() {
     let jobs = |reward| [(40, Some(0.0), &[][..]), (40, Some(reward), &[0]), (70, Some(5.0), &[])];
     assert_eq!(overloaded(&jobs(4.0)), [0, 1]);

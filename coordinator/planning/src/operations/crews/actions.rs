@@ -29,8 +29,8 @@ pub(super) struct Actions<'a> {
     halves: Interpreter,
     later: BTreeMap<&'a Name, [Name; 2]>,
     changing: BTreeSet<Name>,
-    /// Conditions on all tasks are large, and are asked for at every step. The key is their text.
-    conditions: RefCell<BTreeMap<String, Rc<GroundCondition>>>,
+    /// Conditions on all tasks are large, and are asked for at every step.
+    conditions: RefCell<BTreeMap<Condition, Rc<GroundCondition>>>,
     steps: RefCell<BTreeMap<GroundAct, Rc<Step>>>,
 }
 
@@ -150,14 +150,13 @@ impl<'a> Actions<'a> {
 
     /// A closed condition. One that is too large counts as false.
     pub(crate) fn ground(&self, condition: &Condition) -> Rc<GroundCondition> {
-        let ground = || {
-            let mut ground =
-                self.model.interpreter.ground_condition(condition).unwrap_or(GroundCondition::FALSE);
-            self.model.statics().fold(&mut ground);
-            self.define(&mut ground);
-            Rc::new(ground)
-        };
-        Rc::clone(self.conditions.borrow_mut().entry(condition.to_string()).or_insert_with(ground))
+        if let Some(known) = self.conditions.borrow().get(condition) {
+            return Rc::clone(known);
+        }
+        let mut ground = self.model.interpreter.ground_condition(condition).unwrap_or(GroundCondition::FALSE);
+        self.model.statics().fold(&mut ground);
+        self.define(&mut ground);
+        Rc::clone(self.conditions.borrow_mut().entry(condition.clone()).or_insert(Rc::new(ground)))
     }
 
     /// Replaces derived facts by their definitions.
