@@ -22,7 +22,9 @@ impl Scale {
     pub(crate) fn linear(least: f64, most: f64) -> Scale {
         let (least, most) = match most - least {
             span if !span.is_finite() => (0.0, 1.0),
-            span if span < 1e-6 => (least, least + 1.0),
+            span if span < 1e-6 && most.abs() < 1e-6 => (0.0, 1.0),
+            // An axis beyond the only value might show what cannot be, such as a share above 1.
+            span if span < 1e-6 => (least.min(0.0), most.max(0.0)),
             _ => (least, most),
         };
         let unit = 10f64.powf(((most - least) / 5.0).log10().floor());
@@ -94,6 +96,13 @@ mod tests {
         assert_eq!(Scale::for_magnitudes(&[0.1, 0.25], &[0.3]).ticks, [0.0, 0.05, 0.1, 0.15, 0.2, 0.25, 0.3]);
         assert_eq!(Scale::for_magnitudes(&[3.0, 900.0], &[]).ticks, [1.0, 10.0, 100.0, 1000.0]);
         assert_eq!(Scale::for_magnitudes(&[], &[]).ticks.last(), Some(&1.0));
+    }
+
+    #[test]
+    fn an_axis_for_one_value_reaches_from_0_to_it() {
+        assert_eq!(Scale::linear(1.0, 1.0).ticks, [0.0, 0.2, 0.4, 0.6, 0.8, 1.0]);
+        assert_eq!(Scale::linear(0.0, 0.0).ticks, Scale::linear(1.0, 1.0).ticks);
+        assert_eq!(Scale::linear(-3.0, -3.0).ticks.last(), Some(&0.0));
     }
 
     #[test]
