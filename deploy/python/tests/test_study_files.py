@@ -67,6 +67,7 @@ class Files(Experimenting):
         page = Path("out/report.html").read_text()
         self.assertNotIn("<b>", page)
         self.assertIn("&lt;b&gt;50% &amp;", page)
+        self.assertRegex(page, r'<div class="stacked"><svg [^>]*width="370"', "a phone gets the panels in one column")
         self.assertIn(r"=$<$b$>$50\% \& \$x\_1\$, \textbackslash{}end", Path("out/tables.tex").read_text())
         figures = sorted(Path("out/figures").glob("*.svg"))
         self.assertLessEqual({"makespan-by-faults", "makespan-distribution", "progress"}, {file.stem for file in figures})

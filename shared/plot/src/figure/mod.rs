@@ -119,7 +119,15 @@ fn text_lines(lines: &[String], x: f64, y: f64) -> String {
 impl Figure {
     /// The figure as a file of its own, which may also stand inside a page.
     pub fn svg(&self) -> String {
-        let columns = if self.panels.len() == 4 { 2 } else { self.panels.len().clamp(1, 3) };
+        self.in_columns(if self.panels.len() == 4 { 2 } else { self.panels.len().clamp(1, 3) })
+    }
+
+    /// The figure with its panels one below the other, for a narrow screen. `None` if it has only one.
+    pub fn stacked_svg(&self) -> Option<String> {
+        (self.panels.len() > 1).then(|| self.in_columns(1))
+    }
+
+    fn in_columns(&self, columns: usize) -> String {
         let width = LEFT + columns as f64 * (WIDTH + GAP);
         let (legend, top) = self.legend(width);
         let most_lines =

@@ -25,6 +25,8 @@ pub struct Figure {
     pub name: String,
     pub caption: String,
     pub svg: String,
+    /// The same for a phone, if it has several panels.
+    pub stacked_svg: Option<String>,
     pub recipe: Value,
 }
 
@@ -85,6 +87,7 @@ fn figure(
         name,
         caption: caption + &more,
         svg: picture.svg(),
+        stacked_svg: picture.stacked_svg(),
         recipe,
     })
 }

@@ -15,9 +15,10 @@ body { font: 16px/1.5 system-ui, sans-serif; color: light-dark(#1a1a1a, #e6e7ea)
 .answer { font-size: 1.3rem; overflow-wrap: anywhere; }
 .warnings { border-left: 4px solid #d55e00; background: light-dark(#fdf4ee, #2e2120); padding: 0.5rem 1rem 0.5rem 2rem; overflow-wrap: anywhere; }
 figure { margin: 2rem 0; }
-/* A figure keeps its size and scrolls, since its labels would otherwise be too small on a phone. */
-svg { display: block; }
-@media (min-width: 60rem) { svg { max-width: 100%; height: auto; } }
+svg { display: block; max-width: 100%; height: auto; }
+/* Panels side by side would be too small on a phone. */
+@media (width < 48rem) { figure > svg:has(+ .stacked) { display: none; } }
+@media (width >= 48rem) { .stacked { display: none; } }
 @media (prefers-color-scheme: dark) { svg { filter: invert(0.91) hue-rotate(180deg); } }
 figcaption, .note { color: light-dark(#555, #a4abb6); font-size: 0.9rem; margin: 0.2rem 0; overflow-wrap: anywhere; }
 h3::first-letter { text-transform: uppercase; }
@@ -54,12 +55,14 @@ impl Page<'_> {
             [] => String::new(),
             some => format!("<ul class=\"warnings\">\n{}</ul>\n", items(&mut some.iter().cloned())),
         };
-        let figure = |Figure { name, caption, svg, .. }: &Figure| {
+        let figure = |Figure { name, caption, svg, stacked_svg, .. }: &Figure| {
             let (caption, name) = (escaped(caption), escaped(name));
             // The page may be copied without its folder.
             let file = BASE64_STANDARD.encode(svg);
+            let stacked =
+                stacked_svg.as_ref().map_or_default(|svg| format!("<div class=\"stacked\">{svg}</div>"));
             format!(
-                "<figure>\n<div class=\"scroll\">{svg}</div><figcaption>{caption} <a download=\"{name}.svg\" \
+                "<figure>\n{svg}{stacked}<figcaption>{caption} <a download=\"{name}.svg\" \
                  href=\"data:image/svg+xml;base64,{file}\">Save figures/{name}.svg</a></figcaption>\n</figure>\n"
             )
         };
