@@ -225,7 +225,7 @@ pub struct CommonArgs {
     /// command, which is started once, or `unix:PATH`.
     #[arg(long, value_name = "COMMAND", help_heading = "Execution")]
     pub equipment: Option<String>,
-    /// Wall-clock milliseconds per simulated time step.
+    /// Wall-clock milliseconds that each step of a simulated robot takes, whatever its duration in the domain.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=60_000))]
     #[arg(help_heading = "Execution")]
     pub step_ms: u64,
