@@ -2,6 +2,7 @@
 
 mod account;
 mod attention;
+mod handling;
 mod live;
 mod map;
 mod pictures;

@@ -12,8 +12,6 @@ pub(crate) struct Goal {
     pub fact: String,
     pub positive: bool,
     wanted: Spans,
-    /// Then it is wanted from its arrival on, whenever the coordinator has taken it up.
-    has_arrived: bool,
 }
 
 #[derive(Default)]
@@ -22,6 +20,8 @@ pub(crate) struct Facts {
     held: Vec<Spans>,
     literals: Names,
     goals: Vec<Goal>,
+    /// Then a goal is wanted only from its arrival on, whenever the coordinator has taken it up.
+    has_arrivals: bool,
 }
 
 impl Facts {
@@ -70,7 +70,7 @@ impl Facts {
             let index = self.literals.insert(&literal.to_string());
             if index == self.goals.len() {
                 let fact = atom.to_string();
-                self.goals.push(Goal { fact, positive, wanted: Spans::default(), has_arrived: false });
+                self.goals.push(Goal { fact, positive, wanted: Spans::default() });
             }
             indices.push(index);
         }
@@ -81,16 +81,26 @@ impl Facts {
     pub(crate) fn pursue(&mut self, time: f64, understood: &Understood) {
         let wanted =
             BTreeSet::from_iter(understood.subtasks.iter().flat_map(|it| self.literals_of(&it.goal)));
-        for (index, goal) in self.goals.iter_mut().enumerate().filter(|(_, goal)| !goal.has_arrived) {
+        if self.has_arrivals {
+            return;
+        }
+        for (index, goal) in self.goals.iter_mut().enumerate() {
             goal.wanted.set(time, wanted.contains(&index));
         }
     }
 
     pub(crate) fn arrive(&mut self, time: f64, goal: &str) {
+        if !std::mem::replace(&mut self.has_arrivals, true) {
+            self.goals.iter_mut().for_each(|goal| goal.wanted = Spans::default());
+        }
         for index in self.literals_of(goal) {
             self.goals[index].wanted = Spans::between(time, None);
-            self.goals[index].has_arrived = true;
         }
+    }
+
+    /// `None` for a goal that has not arrived. In a run without arrivals it is 0.
+    pub(crate) fn arrival(&self, goal: &Goal) -> Option<f64> {
+        if self.has_arrivals { goal.wanted.changes().next() } else { Some(0.0) }
     }
 
     /// No goal is pursued any more.

@@ -5,6 +5,7 @@ pub(crate) mod beliefs;
 pub(crate) mod deliveries;
 pub(crate) mod facts;
 mod household;
+pub(crate) mod jobs;
 pub(crate) mod layout;
 pub(crate) mod missions;
 pub(crate) mod motion;

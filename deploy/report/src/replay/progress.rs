@@ -1,9 +1,11 @@
-//! The goals that are about work rather than deliveries: where a map shows each, and when it was running and done.
+//! The jobs that are about work rather than deliveries: where a map shows each, and the robots' tools.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
-use lamma_team::account::{Kind, Spans, words};
+use lamma_team::account::{Spans, words};
 
+use super::facts::Goal;
+use super::jobs::{Known, Progress};
 use super::motion::Motion;
 use super::run::Run;
 
@@ -12,57 +14,59 @@ pub(crate) struct Target<'a> {
     /// `None` if the place itself is worked on.
     pub name: Option<&'a str>,
     pub place: usize,
-    pub goals: Vec<Progress<'a>>,
+    /// See [`Known::since`].
+    pub known: Option<f64>,
+    pub jobs: Vec<Progress<'a>>,
 }
 
-pub(crate) struct Progress<'a> {
-    pub fact: &'a str,
-    pub open: Spans,
-    pub running: Spans,
-    pub done: Spans,
-}
-
-/// The targets by place. An object without a place of its own is shown where its goal was reached.
-pub(crate) fn targets<'a>(run: &'a Run, motion: &'a Motion) -> Vec<Target<'a>> {
+/// The targets by place.
+pub(crate) fn targets<'a>(run: &Run, motion: &'a Motion, jobs: Vec<Progress<'a>>) -> Vec<Target<'a>> {
     if run.history.is_household {
         return Vec::new();
     }
-    let site = &motion.site;
-    let mut achievers: HashMap<String, Vec<usize>> = HashMap::new();
-    for (index, step) in
-        run.history.steps.all.iter().enumerate().filter(|(_, step)| step.kind == Kind::Working)
-    {
-        for fact in &step.applied.change.added {
-            achievers.entry(fact.to_lowercase()).or_default().push(index);
-        }
-    }
+    let (site, known) = (&motion.site, Known::of(&jobs));
     let mut targets: BTreeMap<(usize, Option<&str>), Vec<Progress<'_>>> = BTreeMap::new();
     for (name, place) in site.target_names.all().iter().zip(&site.target_places) {
         targets.insert((*place, Some(name)), Vec::new());
     }
-    for (goal, open) in run.facts.goals().filter(|(goal, _)| goal.positive) {
-        let args = words(&goal.fact).1;
-        let indices = achievers.get(&goal.fact.to_lowercase()).map_or(&[][..], Vec::as_slice);
-        let steps = Vec::from_iter(indices.iter().map(|&index| &run.history.steps.all[index]));
-        let moves = |arg: &&str| run.history.names.find(arg).or(motion.thing_names.find(arg)).is_some();
-        let key = if let Some(target) = args.iter().find_map(|arg| site.target_names.find(arg)) {
-            (site.target_places[target], Some(site.target_names.all()[target].as_str()))
-        } else if args.iter().any(moves) {
-            continue;
-        } else if let Some(place) = args.iter().find_map(|arg| site.places.find(arg)) {
-            (place, None)
-        } else if let Some(place) = indices.first().and_then(|&index| run.whereabouts[index].place) {
-            (place, args.first().copied())
-        } else {
-            continue;
-        };
-        let times = steps.iter().flat_map(|step| [step.applied.start, step.applied.end]);
-        let is_running =
-            |time| steps.iter().any(|step| (step.applied.start..step.applied.end).contains(&time));
-        let (running, done) = (Spans::wherever(times, is_running), run.facts.held_on_request(goal));
-        targets.entry(key).or_default().push(Progress { fact: &goal.fact, open, running, done });
+    for job in jobs {
+        if let Some(key) = target_of(run, motion, job.name, job.done_at) {
+            targets.entry(key).or_default().push(job);
+        }
     }
-    targets.into_iter().map(|((place, name), goals)| Target { name, place, goals }).collect()
+    let since = |name: Option<&str>| name.map_or(Some(0.0), |name| known.since(name));
+    targets
+        .into_iter()
+        .map(|((place, name), jobs)| Target { name, place, known: since(name), jobs })
+        .collect()
+}
+
+/// The place and the object of a job that is no delivery. An object without a place of its own is where the job was done.
+fn target_of<'a>(
+    run: &Run,
+    motion: &'a Motion,
+    job: &'a str,
+    done_at: Option<usize>,
+) -> Option<(usize, Option<&'a str>)> {
+    let (site, args) = (&motion.site, words(job).1);
+    let moves = |arg: &&str| run.history.names.find(arg).or(motion.thing_names.find(arg)).is_some();
+    if let Some(target) = args.iter().find_map(|arg| site.target_names.find(arg)) {
+        Some((site.target_places[target], Some(site.target_names.all()[target].as_str())))
+    } else if args.iter().any(moves) {
+        None
+    } else if let Some(place) = args.iter().find_map(|arg| site.places.find(arg)) {
+        Some((place, None))
+    } else {
+        Some((done_at?, args.first().copied()))
+    }
+}
+
+/// The place at which a map shows that a goal is open, unless the goal has a mark at its target.
+pub(crate) fn destination(run: &Run, motion: &Motion, goal: &Goal) -> Option<usize> {
+    if goal.positive && !run.history.is_household && target_of(run, motion, &goal.fact, None).is_some() {
+        return None;
+    }
+    words(&goal.fact).1.iter().rev().find_map(|arg| motion.site.places.find(arg))
 }
 
 /// For each robot, its tools with the times at which it had them.

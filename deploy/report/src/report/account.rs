@@ -26,19 +26,9 @@ const ACTIVITIES: [Activity; 6] = [
     Activity::Lost,
 ];
 
-/// Name, state, robots, start, end, arrival, deadline, reward and reason.
-#[derive(Serialize)]
-struct JobRow(
-    String,
-    JobState,
-    Vec<String>,
-    Option<Short>,
-    Option<Short>,
-    Short,
-    Option<Short>,
-    Option<f64>,
-    Option<String>,
-);
+/// The keys of a job's row that the page gets. A row lacks none: one that is left out is null.
+const JOB_KEYS: [&str; 10] =
+    ["name", "state", "robots", "place", "arrived", "start", "end", "deadline", "reward", "reason"];
 
 #[derive(Serialize)]
 pub(super) struct ShownAccount {
@@ -46,7 +36,8 @@ pub(super) struct ShownAccount {
     planned_end: Option<Short>,
     /// Such as `10 of 12 jobs`, and `reward 68 of 88`.
     totals: String,
-    jobs: Vec<JobRow>,
+    job_keys: [&'static str; JOB_KEYS.len()],
+    jobs: Vec<[Value; JOB_KEYS.len()]>,
     faults: Vec<Value>,
     faults_left_out: usize,
     replans: Vec<Replan>,
@@ -80,7 +71,8 @@ impl ShownAccount {
             makespan: account.makespan.map(Short),
             planned_end: account.planned_end.map(Short),
             totals: JobTotals::of(&account.jobs).to_string(),
-            jobs: account.jobs.into_iter().map(job_row).collect(),
+            job_keys: JOB_KEYS,
+            jobs: account.jobs.iter().map(job_row).collect(),
             faults: account.faults.into_iter().map(card).collect(),
             faults_left_out,
             replans: account.replans,
@@ -89,9 +81,13 @@ impl ShownAccount {
     }
 }
 
-fn job_row(job: JobResult) -> JobRow {
-    let [start, end, deadline] = [job.start, job.end, job.deadline].map(|time| time.map(Short));
-    JobRow(job.name, job.state, job.robots, start, end, Short(job.arrived), deadline, job.reward, job.reason)
+fn job_row(job: &JobResult) -> [Value; JOB_KEYS.len()] {
+    let row = json!(job);
+    JOB_KEYS.map(|key| match key {
+        "arrived" if job.state == JobState::Undiscovered => Value::Null,
+        "arrived" | "start" | "end" | "deadline" => json!(row[key].as_f64().map(Short)),
+        _ => row[key].clone(),
+    })
 }
 
 fn line(event: &FaultEvent, card: usize) -> Value {

@@ -7,13 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use lamma_protocol::{counted, is_channel};
-use lamma_team::account::{Spans, words};
+use lamma_team::account::{RunAccount, Spans};
 
+use super::tags::tags;
 use crate::replay::deliveries::deliveries;
-
+use crate::replay::jobs::progress;
 use crate::replay::layout::{Point, distance};
 use crate::replay::motion::{Holder, Motion, Thing};
-use crate::replay::progress::{Target, targets};
+use crate::replay::progress::{Target, destination, targets};
 use crate::replay::run::Run;
 
 const WIDTH: f64 = 840.0;
@@ -65,6 +66,7 @@ pub(super) fn svg(run: &Run) -> Option<String> {
     let scale = ((WIDTH - 2.0 * margin) / span_x).min((MOST_HEIGHT - 2.0 * margin) / span_y);
     let length = (run.history.steps.now() - run.history.start()).max(1.0);
     let playing = SECONDS.min(length * MOST_SECONDS_PER_UNIT);
+    let rows = RunAccount::of(&run.history).jobs;
     let animation = Animation {
         run,
         motion,
@@ -77,7 +79,7 @@ pub(super) fn svg(run: &Run) -> Option<String> {
         seconds: playing + PAUSE_SECONDS,
         still: still_time(run, length),
         ways: motion.ways(),
-        targets: targets(run, motion),
+        targets: targets(run, motion, progress(run, &rows)),
     };
     let mut svg = String::new();
     animation.write(&mut svg).ok().map(|()| svg)
@@ -102,8 +104,8 @@ impl Animation<'_> {
         self.floor(out)?;
         self.goals_and_things(out)?;
         self.work(out)?;
-        for robot in 0..self.run.history.members.len() {
-            self.robot(out, robot)?;
+        for (robot, tag) in tags(self.run.history.names.all()).iter().enumerate() {
+            self.robot(out, robot, tag)?;
         }
         self.caption(out)?;
         self.legend(out)?;
@@ -174,10 +176,8 @@ impl Animation<'_> {
             let path = square(self.pixels(site.positions[place]), side);
             writeln!(out, r#"<path class="{class}" d="{path}"{}</path>"#, self.visible(shown))
         };
-        let marked = BTreeSet::from_iter(self.targets.iter().flat_map(|it| &it.goals).map(|goal| goal.fact));
-        for (goal, open) in self.run.facts.goals().filter(|(goal, _)| !marked.contains(goal.fact.as_str())) {
-            let args = words(&goal.fact).1;
-            let Some(place) = args.iter().rev().find_map(|arg| site.places.find(arg)) else { continue };
+        for (goal, open) in self.run.facts.goals() {
+            let Some(place) = destination(self.run, self.motion, goal) else { continue };
             mark("goal", place, 1.35 * self.radius, &open)?;
         }
         let things = things.iter().zip(deliveries(self.run, self.motion));
@@ -231,7 +231,7 @@ impl Animation<'_> {
         keys
     }
 
-    fn robot(&self, out: &mut String, robot: usize) -> std::fmt::Result {
+    fn robot(&self, out: &mut String, robot: usize, tag: &str) -> std::fmt::Result {
         let keys = self.course(robot);
         let Some(still) = position(&keys, self.still) else { return Ok(()) };
         let point = |at: Point| {
@@ -239,16 +239,15 @@ impl Animation<'_> {
             format!("{x:.1} {y:.1}")
         };
         let frames = self.frames(keys.iter().map(|&(time, at)| (time, point(at))));
-        let (r, name) = (self.radius, &self.run.history.names.all()[robot]);
+        let r = self.radius;
         let absent = &self.run.history.members[robot].absent;
         writeln!(out, r#"<g transform="translate({})">"#, point(still))?;
         writeln!(out, r#"<animateTransform attributeName="transform" type="translate" {frames}/>"#)?;
         let fading = self.switch("opacity", absent, ".3", "1");
         write!(out, r#"<circle r="{r}" fill="{}"{fading}</circle>"#, COLOURS[robot % COLOURS.len()])?;
-        let digits = &name[name.trim_end_matches(|c: char| c.is_ascii_digit()).len()..];
-        let tag =
-            if digits.is_empty() { escape(&String::from_iter(name.chars().take(2))) } else { digits.into() };
-        write!(out, r#"<text class="tag" y="{:.1}" style="font-size:{r}px">{tag}</text>"#, 0.35 * r)?;
+        let size = r * (2.4 / tag.chars().count() as f64).min(1.0);
+        let (y, tag) = (0.35 * size, escape(tag));
+        write!(out, r#"<text class="tag" y="{y:.1}" style="font-size:{size:.1}px">{tag}</text>"#)?;
         for (_, carried) in
             self.motion.things.iter().flat_map(stays).filter(|stay| stay.0 == Holder::Robot(robot))
         {
@@ -295,7 +294,7 @@ impl Animation<'_> {
             |class: &str, side: f64| format!(r#"<path class="{class}" d="{}"/>"#, square([0.0; 2], side));
         let has_losses = self.run.history.members.iter().any(|robot| !robot.absent.0.is_empty());
         let has_obstacles = !site.tiles.is_empty();
-        let has_work = self.targets.iter().any(|target| !target.goals.is_empty());
+        let has_work = self.targets.iter().any(|target| !target.jobs.is_empty());
         let keys = [
             (true, format!(r#"<circle r="8" fill="{}"/>"#, COLOURS[0]), "robot"),
             (true, patch("thing", 13.0), "object"),

@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use lamma_protocol::record::JobResult;
 use lamma_protocol::{is_channel, shell_word};
 use lamma_team::account::{Kind, RunAccount, partners, words};
 use lamma_team::standing::TeamDir;
@@ -13,13 +14,14 @@ use serde_json::{Value, json};
 use super::account::{ShownAccount, ShownRobot};
 use super::modules::{self, ShownModule};
 use super::short::{Short, spans};
+use super::tags::tags;
 use crate::replay::Replay;
 use crate::replay::analysis::{Analysis, Usage};
 use crate::replay::deliveries::deliveries;
-
+use crate::replay::jobs::{Known, Progress, are_timed, progress};
 use crate::replay::missions::MissionTable;
 use crate::replay::motion::{Holder, Motion, Thing};
-use crate::replay::progress::{Progress, targets, tools};
+use crate::replay::progress::{destination, targets, tools};
 use crate::replay::run::Run;
 use crate::replay::subjects::{HiddenFact, subjects};
 
@@ -51,6 +53,8 @@ struct PlannedRow(usize, Short, Short, bool, #[serde(skip_serializing_if = "Vec:
 #[derive(Serialize)]
 struct Member<'a> {
     name: &'a str,
+    /// What stands for it on the map.
+    tag: String,
     /// Start, end and place of each move.
     track: Vec<(Short, Short, usize)>,
     removed: Option<Short>,
@@ -88,6 +92,8 @@ pub(super) struct Data<'a> {
     map: Option<Value>,
     boxes: Vec<Value>,
     goals: Vec<Value>,
+    /// Whether the rows of the jobs say when each was open.
+    has_job_times: bool,
     hidden: Value,
     numbers: BTreeMap<&'a str, Vec<(Short, Short)>>,
     changing_numbers: usize,
@@ -105,6 +111,8 @@ impl Data<'_> {
         let (acts, steps) = steps(run, &analysis, running);
         let (team, analysis) = (team(run, &account), findings(run, &analysis));
         let (from, length) = (Short(account.start), Short(account.end));
+        let map = run.motion.as_ref().map(|motion| map(run, motion, &account.jobs));
+        let has_job_times = are_timed(&account.jobs);
         let (account, events) = ShownAccount::of(account);
         let notes = run.notes.lines().into_iter().map(Cow::Borrowed);
         let changes = |samples: &[(f64, f64)]| samples.iter().any(|(_, value)| *value != samples[0].1);
@@ -130,9 +138,10 @@ impl Data<'_> {
             steps,
             details: details(run),
             planned: planned(run),
-            map: run.motion.as_ref().map(|motion| map(run, motion)),
+            map,
             boxes: if run.motion.is_none() { boxes(run) } else { Vec::new() },
             goals: goals(run),
+            has_job_times,
             hidden: hidden(run),
             numbers,
             changing_numbers: changing().count(),
@@ -189,11 +198,13 @@ fn team<'a>(run: &'a Run, account: &RunAccount) -> Vec<Member<'a>> {
     }
     let tools = run.motion.as_ref().map(|motion| tools(run, motion)).unwrap_or_default();
     let mut robots = account.robots.iter().peekable();
-    let members = run.history.names.all().iter().enumerate().map(|(index, name)| {
+    let names = run.history.names.all();
+    let members = names.iter().zip(tags(names)).enumerate().map(|(index, (name, tag))| {
         let own = robots.next_if(|robot| robot.member == index);
         let track = run.motion.iter().flat_map(|motion| motion.track(index));
         Member {
             name,
+            tag,
             track: track.map(|to| (Short(to.start), Short(to.end), to.place)).collect(),
             removed: run.removals[index].map(Short),
             account: own.map(|robot| ShownRobot::of(robot, &run.history.members[index])),
@@ -274,8 +285,9 @@ fn planned(run: &Run) -> Vec<PlannedRow> {
     rows
 }
 
-fn map(run: &Run, motion: &Motion) -> Value {
-    let site = &motion.site;
+fn map(run: &Run, motion: &Motion, rows: &[JobResult]) -> Value {
+    let (site, jobs) = (&motion.site, progress(run, rows));
+    let known = Known::of(&jobs);
     let steps = run.history.steps.all.iter().zip(&run.whereabouts);
     let worked = steps.filter(|(step, _)| step.kind == Kind::Working || run.history.is_household);
     let used: BTreeSet<usize> = worked.filter_map(|(_, at)| at.place).collect();
@@ -304,18 +316,19 @@ fn map(run: &Run, motion: &Motion) -> Value {
     let things = things.map(|(_, ((name, thing), delivered))| {
         let history: Vec<_> =
             thing.history.iter().map(|&(time, holder)| (Short(time), code(holder))).collect();
-        json!({"name": name, "history": history, "delivered": spans(&delivered)})
+        let known = known.since(name).map(Short);
+        json!({"name": name, "known": known, "history": history, "delivered": spans(&delivered)})
     });
     let ways = motion.ways().into_iter().map(|((from, to), corners)| {
         (format!("{from},{to}"), json!(Vec::from_iter(corners.iter().map(|corner| corner.map(Short)))))
     });
-    let progress = |goal: &Progress<'_>| {
-        let [open, running, done] = [&goal.open, &goal.running, &goal.done].map(spans);
-        json!({"text": goal.fact, "open": open, "running": running, "done": done})
+    let job = |job: &Progress<'_>| {
+        let [open, running, done] = [&job.open, &job.running, &job.done].map(spans);
+        json!({"text": job.name, "open": open, "running": running, "done": done})
     };
-    let targets = targets(run, motion).into_iter().map(|target| {
-        let goals = Value::from_iter(target.goals.iter().map(progress));
-        json!({"name": target.name, "place": target.place, "goals": goals})
+    let targets = targets(run, motion, jobs).into_iter().map(|target| {
+        let jobs = Value::from_iter(target.jobs.iter().map(job));
+        json!({"name": target.name, "place": target.place, "known": target.known.map(Short), "goals": jobs})
     });
     json!({
         "ways": Value::Object(ways.collect()), "targets": Value::from_iter(targets),
@@ -352,9 +365,7 @@ fn boxes(run: &Run) -> Vec<Value> {
 
 fn goals(run: &Run) -> Vec<Value> {
     let goals = run.facts.goals().map(|(goal, open)| {
-        let args = words(&goal.fact).1;
-        let motion = run.motion.as_ref();
-        let place = motion.and_then(|motion| args.iter().rev().find_map(|arg| motion.site.places.find(arg)));
+        let place = run.motion.as_ref().and_then(|motion| destination(run, motion, goal));
         let text = if goal.positive { goal.fact.clone() } else { format!("(not {})", goal.fact) };
         json!({"text": text, "place": place, "open": spans(&open)})
     });

@@ -10,6 +10,7 @@ mod modules;
 mod ranking;
 mod short;
 mod suite;
+mod tags;
 
 use std::path::{Path, PathBuf};
 

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
+use super::handling::{count_outside, labels_on_robots};
 use super::live::Watched;
 use super::map::{seek, succeed};
-use super::{ROOT, keep, of, record, report};
+use super::{ROOT, keep, of, record, report, texts};
 use crate::browser::Browser;
 use crate::sites::WORKSHOP;
 use crate::tools::{Folder, eventually, json, output, run_args};
@@ -216,10 +217,16 @@ fn the_controls_keep_still_and_nothing_is_cut_off() {
     let mut browser = browser(&folder, "run");
     let slider = |browser: &mut Browser| browser.ask("moment.getBoundingClientRect().width");
     let width = slider(&mut browser);
+    assert!(width.as_f64().unwrap() > 400.0, "{width}");
+    assert_eq!(browser.text(".robot > text"), "dr1\ndr2\nm1\nm2\ndi1");
+    assert_has(&browser.text("#timeline .legend"), &["replanned", "job arrived or found"]);
+    assert_has(&browser.text(".verdict.ask h1"), &[" of 15 jobs done in ", " of 72; medic2 was lost."]);
+    assert!(!browser.text(".frame").contains("victim"), "no victim has been found yet");
     browser.press(" ");
     assert_eq!(browser.text("#play"), "Pause");
     seek(&mut browser, 135.0);
     assert_eq!(slider(&mut browser), width);
+    assert_has(&browser.text(".frame"), &["victim1"]);
     keep("jobs.png", &browser.picture(1000));
     browser.click(".done.working");
     let chosen = "(step => step.start < moment.value && moment.value < step.end)(views.map.run.steps[document.querySelector('.chosen').dataset.step])";
@@ -229,15 +236,26 @@ fn the_controls_keep_still_and_nothing_is_cut_off() {
 
     browser.look(390, true);
     browser.open(&report(&folder, "run"));
-    let boxes = "selector => [...document.querySelectorAll(selector)].map(it => it.getBoundingClientRect())";
-    let outside = format!(
-        "(boxes => (([frame]) => boxes('.robot .body, .frame .chip, .place-name').filter(it => it.left < frame.left \
-         || it.right > frame.right || it.top < frame.top || it.bottom > frame.bottom).length)(boxes('.frame')))({boxes})"
-    );
-    assert_eq!(browser.ask(&outside), 0);
-    let apart =
-        format!("(([label, speed]) => label.top >= speed.bottom)(({boxes})('.player span, .player select'))");
-    assert_eq!(browser.ask(&apart), true);
+    assert_eq!(count_outside(&mut browser, ".robot .body, .frame .chip, .place-name", ".frame"), 0);
+    for time in [0.0, 1e4] {
+        seek(&mut browser, time);
+        assert_eq!(labels_on_robots(&mut browser), json!([]), "at {time}");
+    }
+
+    run(&folder, "bleak", &["--fault", "kill medics at time 1", "--fault", "kill drones at time 50"]);
+    browser.open(&report(&folder, "bleak"));
+    seek(&mut browser, 1e4);
+    let rows = "[...document.querySelectorAll('#jobs tbody tr')].filter(row => row.cells[1].textContent === 'undiscovered')";
+    let hidden = browser.ask(&format!("{rows}.map(row => row.cells[0].textContent.split(' ')[1])"));
+    let hidden = Vec::from_iter(texts(&hidden));
+    assert!(!hidden.is_empty() && !hidden.iter().any(|it| browser.text(".frame").contains(it)), "{hidden:?}");
+    let arrivals =
+        format!("{rows}.map(row => row.querySelector('[data-head=Arrived]').textContent).join('')");
+    assert_eq!(browser.ask(&arrivals), "");
+
+    run(&folder, "unrewarded", &["--fault", "kill medics at time 100"]);
+    browser.open(&report(&folder, "unrewarded"));
+    assert_has(&browser.text(".verdict.bad h1"), &["reward 0 of 72; medic1 and medic2 were lost."]);
 }
 
 fn wait_for(browser: &mut Browser, selector: &str, text: &str) {

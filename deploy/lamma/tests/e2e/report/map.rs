@@ -80,7 +80,7 @@ fn check_map(browser: &mut Browser, folder: &Folder) {
             folder.0.display()
         );
         let summary = browser.text("#map-now");
-        assert_eq!(summary.contains("Open goals: 0 of"), time == makespan, "{summary}");
+        assert_eq!(summary.contains(": 0 of"), time == makespan, "{summary}");
     }
 }
 

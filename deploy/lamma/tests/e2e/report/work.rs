@@ -74,15 +74,12 @@ fn the_solar_farm_shows_its_lanes_flights_charger_and_the_state_of_each_goal() {
     assert_eq!(all(&mut browser, ".goal-mark.waiting", "1").as_array().unwrap().len(), 4);
     seek(&mut browser, during(&record(&folder.0.join("run")), "repair"));
     let states = all(&mut browser, ".goal-mark", "it.textContent").to_string();
-    assert!(states.contains("(repaired panel4): running"), "{states}");
+    assert!(states.contains("repair panel4: running"), "{states}");
 
     output(&folder, &["run", "--world", "w", "--run-dir", "lost", "--fault", "kill spot at time 90"]);
     browser.open(&report(&folder, "lost"));
     seek(&mut browser, 1000.0);
-    assert_eq!(
-        all(&mut browser, ".goal-mark.missed", "it.textContent"),
-        json!(["(repaired panel4): missed"])
-    );
+    assert_eq!(all(&mut browser, ".goal-mark.missed", "it.textContent"), json!(["repair panel4: missed"]));
 }
 
 #[test]

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
+use lamma_team::account::Spans;
+
 use super::{Animation, ROOMY, WIDTH, escape};
 use crate::replay::layout::Point;
 
@@ -30,18 +32,20 @@ impl Animation<'_> {
             let [x, y] = self.pixels(site.positions[targets[0].place]);
             for (row, targets) in targets.chunks(if is_named { 1 } else { targets.len() }).enumerate() {
                 let name = targets[0].name.filter(|_| is_named).unwrap_or_default();
-                let goals = Vec::from_iter(targets.iter().flat_map(|target| &target.goals));
+                let goals = Vec::from_iter(targets.iter().flat_map(|target| &target.jobs));
                 let text_width = name.chars().count() as f64 * CHARACTER_PX;
                 let width = text_width + goals.len() as f64 * MARK_PX;
                 let right = x + self.radius + 6.0;
                 let left = if right + width < WIDTH { right } else { x - self.radius - 6.0 - width };
                 let y = y - 10.0 - row as f64 * ROW_PX;
                 let marks_width = width - text_width;
+                let known = targets[0].known.map(|time| Spans::between(time, None)).unwrap_or_default();
                 write!(
                     out,
-                    r#"<text class="key" x="{:.1}" y="{:.1}">{}</text>"#,
+                    r#"<text class="key" x="{:.1}" y="{:.1}"{}{}</text>"#,
                     left + marks_width + 2.0,
                     y + 4.5,
+                    self.visible(&known),
                     escape(name)
                 )?;
                 for (column, goal) in goals.into_iter().enumerate() {

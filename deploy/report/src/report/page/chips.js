@@ -41,7 +41,7 @@ function chipLayer(stacks, map, camera, covered) {
     const frame = { x: 0, y: 0, width: camera.width, height: camera.height };
     const isInView = sharedArea({ x, y, width: 1, height: 1 }, frame) > 0;
     const inFrame = box => isInView ? { ...box, x: clamp(box.x, 1, camera.width - width - 1), y: clamp(box.y, 1, camera.height - height - 1) } : box;
-    const box = inFrame(least(boxes, box => Math.round(taken.reduce((sum, other) => sum + sharedArea(box, other), 3 * (width * height - sharedArea(box, frame))))));
+    const box = least(boxes.map(inFrame), box => Math.round(taken.reduce((sum, other) => sum + sharedArea(box, other), 0)));
     taken.push(box);
     return chips.map(({ text, kind, marks }, i) => chip(text, kind, box.x + (width - chipWidth(text, marks)) / 2, box.y + i * CHIP_PX, marks));
   });

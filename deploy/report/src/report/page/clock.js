@@ -20,7 +20,7 @@ class Clock {
       [0.25, 1, 4, 16].map(factor => h('option', { value: factor, selected: factor === 1 }, `${factor}×`)));
     this.label = h('span', { class: 'number soft', title: 'Plan time follows the durations in the domain. Unlike real time, it stands still while no step runs.' });
     this.present = h('button', { type: 'button', id: 'present', hidden: true, click: () => this.seek(this.length) }, 'Now');
-    this.element = h('div', { class: 'player' }, this.button, this.slider, this.present, this.label, this.speed);
+    this.element = h('div', { class: 'player' }, this.button, this.present, this.label, this.speed, this.slider);
     // Nothing has the focus on a fresh page.
     document.addEventListener('keydown', event => event.key === ' ' && event.target === document.body && this.key(event));
   }
@@ -33,9 +33,6 @@ class Clock {
     this.slider.min = run.from;
     this.slider.max = run.length;
     this.present.hidden = !run.live;
-    // The slider would change its length under the pointer if the label did.
-    const longest = !run.unitSeconds ? run.length.toFixed(1) : run.length * run.unitSeconds < 60 ? '00.0 s' : run.length * run.unitSeconds < 3600 ? '00 min 00 s' : '000 h 00 min';
-    this.label.style.width = `${Math.ceil(textWidth(`${longest} of ${run.duration(run.length)}`.replace(/\d/g, '0'), 14.5)) + 4}px`;
     this.stride = median(run.steps.slice(-1000).map(step => step.end - step.start)) || 1;
     // A report opens where the map shows what is still wrong.
     const opensAtEnd = follows || run.restrictions.some(({ ended }) => ended === null);

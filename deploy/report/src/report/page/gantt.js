@@ -1,7 +1,10 @@
 // Who did what when: the plan as thin lines, executed steps as bars, and what the steps waited for.
 
-/** With more steps in view, a row is drawn as stretches of working and of driving. */
+/** With more steps in view, only those with room for a label are bars. The others are stretches of working and of driving. */
 const MOST_BARS = 1200;
+const LABELLED_BAR_PX = 44;
+/** Where most steps are narrower than this, those are stretches too. A click that is so near to a step selects it. */
+const NARROW_BAR_PX = 4;
 const MOST_ARROWS = 60;
 const MOST_DEADLINE_MARKS = 400;
 const DEADLINES_IN_VIEW = 4;
@@ -31,14 +34,18 @@ class Timeline {
       this.legend, this.panel, this.notes);
     clock.listeners.push(() => this.unit && this.follow());
     onResize(this.chart, () => this.draw());
+    onZoomKey(this.element, factor => this.zoomBy(factor));
   }
 
   show(run) {
     this.run = run;
     const busy = robot => robot.steps.length || robot.planned.length || robot.absences.length || robot.outages.length;
     this.rows = [...[run.coordinator, ...run.team].filter(busy), ...run.equipment];
+    this.replans = run.account.replans.filter(({ time, why }) => time !== null && why);
+    this.arrivals = arrivalsByTime(run);
     const keys = run.outages.length ? [...this.keys, 'silent', 'returned'] : this.keys;
-    this.legend.replaceChildren(...keys.map(key => h('li', { class: `key ${key.replace(' ', '-')}` }, key)));
+    this.legend.replaceChildren(...[...keys.map(legendKey), this.replans.length > 0 && legendKey('replanned'),
+      this.arrivals.size > 0 && h('li', { class: 'key arrival' }, 'job arrived or found')].filter(Boolean));
     this.rowOf = new Map(this.rows.map((robot, row) => [robot.name, row]));
     this.rowHeight = this.rows.length <= 4 ? 56 : this.rows.length <= 8 ? 48 : this.rows.length <= 16 ? 24 : 13;
     const work = run.planned.reduce((end, step) => Math.max(end, step.end), Math.max(run.from + 1, run.length));
@@ -82,7 +89,9 @@ class Timeline {
     const inView = rows.slice(first, first + Math.ceil(CHART_PX / rowHeight) + 1);
     const overlaps = step => step.end >= this.start && step.start <= this.start + this.span;
     const bars = inView.flatMap(robot => robot.steps.filter(overlaps).map(step => [step, robot.name])).sort(([a], [b]) => a.index - b.index);
-    const detailed = bars.length <= MOST_BARS && this.clock.stride * this.unit >= 4;
+    const detailed = bars.length <= MOST_BARS && this.clock.stride * this.unit >= NARROW_BAR_PX;
+    const narrowest = detailed ? 0 : bars.length <= MOST_BARS ? NARROW_BAR_PX : LABELLED_BAR_PX;
+    const isBar = step => (step.end - step.start) * this.unit >= narrowest;
     const step = run.unitSeconds ? clockStep(90 * run.unitSeconds / this.unit) / run.unitSeconds : roundStep(60 / this.unit);
     const every = Math.max(run.timed ? 0.1 : 1, step);
     const ticks = [];
@@ -90,24 +99,39 @@ class Timeline {
     const vertical = (time, kind, title) =>
       s('line', { class: kind, x1: this.x(time), x2: this.x(time), y1: 0, y2: height }, title && s('title', {}, title));
     const hadFocus = this.svg.contains(document.activeElement);
-    this.axis.replaceChildren(...ticks.map(t => s('text', { x: this.x(t), y: 15, class: 'tick-label', 'text-anchor': 'middle' }, run.duration(t))));
+    this.axis.replaceChildren(...this.tickLabels(ticks, width));
     this.svg.setAttribute('height', height);
     this.svg.replaceChildren(...[
       ticks.map(t => vertical(t, 'tick')),
-      inView.map(robot => this.row(robot, overlaps, detailed)),
-      bars.filter(([step]) => detailed || step.index === this.chosen?.index).map(([step, robot]) => this.bar(step, robot)),
+      inView.map(robot => this.row(robot, overlaps, isBar)),
+      bars.filter(([step]) => isBar(step) || step.index === this.chosen?.index).map(([step, robot]) => this.bar(step, robot)),
       this.critical.checked && this.criticalPath(overlaps),
-      detailed && this.arrows(unique(bars.map(([step]) => step))),
+      this.arrows(unique(bars.map(([step]) => step).filter(isBar))),
       this.literals.map(literal => vertical(literal.time, literal.holds ? 'opening' : 'closing', timedFact(run, literal))),
       this.deadlineMarks(inView, height),
-      run.account.replans.filter(({ time, why }) => time !== null && why).map(({ time, why }) => vertical(time, 'anew', `Replanned: ${withoutChannels(why)}`)),
-      run.arrivals.map(({ time, goal }) => vertical(time, 'arrival', `${goal} arrived at ${run.duration(time)}`)),
+      this.replans.map(({ time, why }) => vertical(time, 'anew', `Replanned: ${withoutChannels(why)}`)),
+      [...this.arrivals].map(([time, names]) => vertical(time, 'arrival', `${few(names)} arrived at ${run.duration(time)}`)),
       s('rect', { class: 'names', width: this.left - 2, height }),
       inView.map(robot => [this.marks(robot), s('text', { x: 6, y: this.y(robot.name) + this.barHeight / 2 + 4, class: 'name' },
         shorten(robot.name, this.left - 8, 11.5, 650))]),
     ].flat(3).filter(Boolean));
     if (hadFocus) (this.svg.querySelector('.chosen') || this.rowsBox).focus({ preventScroll: true });
     this.placePlayhead();
+  }
+
+  /** A label at the edge moves inwards, and is left out if it then touches the one before. */
+  tickLabels(ticks, width) {
+    const labels = [];
+    let freeFrom = -Infinity;
+    for (const tick of ticks) {
+      const text = this.run.duration(tick);
+      const half = textWidth(text, 11) / 2 + 2;
+      const x = clamp(this.x(tick), half, width - half);
+      if (x - half < freeFrom) continue;
+      labels.push(s('text', { x: pixel(x), y: 15, class: 'tick-label', 'text-anchor': 'middle' }, text));
+      freeFrom = x + half;
+    }
+    return labels;
   }
 
   /** A deadline that was met is marked in the rows of the job's robots, and one that was missed across all rows. */
@@ -120,26 +144,27 @@ class Timeline {
   }
 
   /** A robot's plan and waits, and its steps where they are too small to be bars. */
-  row(robot, overlaps, detailed) {
+  row(robot, overlaps, isBar) {
     const y = this.y(robot.name);
     const lines = (spans, at) => joined(spans, 0.5 / this.unit).map(([from, to]) => `M${this.x(from)} ${at}H${this.x(to)}`).join('');
     const spans = steps => steps.filter(overlaps).map(step => [step.start, step.end]);
     const waits = robot.intervals.flatMap(([start, state], i) =>
       ACTIVITIES[state] === 'waiting' ? { start, end: robot.intervals[i + 1]?.[0] ?? this.run.length } : []);
     const middle = y + this.barHeight / 2;
+    const narrow = robot.steps.filter(step => !isBar(step));
     const stretches = kind => s('path', { class: `stretch ${kind}`, style: `--c:${robot.colour}`, 'stroke-width': this.barHeight,
-      d: lines(spans(robot.steps.filter(step => (step.kind === 'driving') === (kind === 'driving'))), middle) });
+      d: lines(spans(narrow.filter(step => (step.kind === 'driving') === (kind === 'driving'))), middle) });
     const planned = executed => s('path', { class: executed ? 'planned' : 'planned dropped',
       d: lines(spans(robot.planned.filter(step => step.executed === executed)), y - (this.rowHeight > 20 ? 3 : 1)) });
     return [planned(true), planned(false), s('path', { class: 'wait', d: lines(spans(waits), middle) }),
-      !detailed && [stretches('driving'), stretches('working')]];
+      narrow.length > 0 && [stretches('driving'), stretches('working')]];
   }
 
   bar(step, robot) {
     const x = Math.max(this.left - 4, this.x(step.start));
     const width = Math.max(2, this.x(step.end) - x - 1);
     const [verb, rest] = VERBS[step.action] ? [VERBS[step.action][0], shortName(step.args[0] || '', true)] : [step.action, this.destination(step) ?? step.args.filter(arg => !step.crew.includes(arg)).join(' ')];
-    const texts = width < 44 ? [] : this.barHeight > 30
+    const texts = width < LABELLED_BAR_PX ? [] : this.barHeight > 30
       ? [s('text', { x: 4, y: this.barHeight / 2 - 3 }, shorten(verb, width - 5, 11)),
         s('text', { x: 4, y: this.barHeight / 2 + 11, class: 'thing' }, shorten(rest, width - 5, 11))]
       : this.barHeight > 11 && s('text', { x: 4, y: 10, class: 'small' }, shorten(`${verb} ${rest}`, width - 5, 10));
@@ -224,10 +249,15 @@ class Timeline {
     this.pan(fixed * (this.span - whole / this.zoom));
   }
 
-  click([x], target) {
-    const bar = target.closest('[data-step]');
-    if (bar) this.choose(this.run.steps[bar.dataset.step]);
-    else this.clock.seek(this.start + (x - this.left) / this.unit);
+  /** Selects the step under the pointer, even if it is too narrow for a bar. Elsewhere it sets the time. */
+  click([x, y], target) {
+    const time = this.start + (x - this.left) / this.unit;
+    const down = y + this.chart.getBoundingClientRect().top - this.svg.getBoundingClientRect().top;
+    const row = this.svg.contains(target) && x >= this.left ? this.rows[Math.floor(down / this.rowHeight)] : undefined;
+    const distance = step => Math.max(step.start - time, time - step.end, 0) * this.unit;
+    const step = this.run.steps[target.closest('[data-step]')?.dataset.step] ?? least(row?.steps.filter(step => distance(step) <= NARROW_BAR_PX) ?? [], distance);
+    if (step) this.choose(step);
+    else this.clock.seek(time);
   }
 
   choose(step) {
@@ -255,12 +285,9 @@ class Timeline {
     const across = { ArrowUp: -1, ArrowDown: 1 }[event.key];
     const from = this.chosen && this.run.steps[this.chosen.index];
     if (event.ctrlKey || event.metaKey) return;
-    if (ZOOM_KEYS[event.key] !== undefined) this.zoomBy(ZOOM_KEYS[event.key]);
-    else if (!along && !across) return this.clock.key(event);
-    else {
-      const next = from ? this.neighbour(from, along, across) : this.run.steps[0];
-      if (next) this.choose(next);
-    }
+    if (!along && !across) return this.clock.key(event);
+    const next = from ? this.neighbour(from, along, across) : this.run.steps[0];
+    if (next) this.choose(next);
     event.preventDefault();
   }
 
@@ -270,6 +297,14 @@ class Timeline {
     if (along) return rows[row].steps[rows[row].steps.indexOf(step) + along];
     return rows[row + across] && least(rows[row + across].steps, other => Math.abs(other.start - step.start));
   }
+}
+
+/** The names of the jobs that have arrived after the start. Until the run has its rows, these are their goals. */
+function arrivalsByTime(run) {
+  const byTime = new Map();
+  const all = run.jobs.length ? run.jobs.map(job => [job.arrived, job.name]) : run.arrivals.map(({ time, goal }) => [time, goal]);
+  all.filter(([time]) => time > 0).forEach(([time, name]) => append(byTime, time, name));
+  return byTime;
 }
 
 /** The next round number of seconds, minutes or hours, for the ticks of the axis. */

@@ -3,6 +3,16 @@
 /** A factor of 0 fits the whole into view. */
 const ZOOM_KEYS = { '+': 2, '=': 2, '-': 0.5, 0: 0 };
 
+/** Zooms by the keys that are pressed within an element, unless an inner one has used them or they are text. */
+function onZoomKey(element, zoomBy) {
+  element.addEventListener('keydown', event => {
+    const isTaken = event.defaultPrevented || event.ctrlKey || event.metaKey || event.target.matches('input:not([type=range], [type=checkbox]), select');
+    if (isTaken || ZOOM_KEYS[event.key] === undefined) return;
+    event.preventDefault();
+    zoomBy(ZOOM_KEYS[event.key]);
+  });
+}
+
 function zoomButtons(what, zoomBy) {
   return h('span', { class: 'zoom' }, [['+', 'Zoom into', 2], ['−', 'Zoom out of', 0.5], ['Fit', 'Fit', 0]].map(([text, verb, factor]) =>
     h('button', { type: 'button', 'aria-label': `${verb} the ${what}`, click: () => zoomBy(factor) }, text)));

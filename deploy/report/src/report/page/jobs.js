@@ -18,7 +18,8 @@ function jobTable(run) {
   if (!run.jobs.length) return null;
   const at = time => time === null ? '' : run.duration(time);
   const columns = [
-    ['Job', job => own(job.name)], ['State', jobState], ['Robots', job => list(job.robots)],
+    ['Job', job => own(job.name)], ['State', jobState],
+    run.jobs.some(job => job.place) && ['Place', job => job.place && own(job.place)], ['Robots', job => list(job.robots)],
     run.jobs.some(job => job.arrived > 0) && ['Arrived', job => at(job.arrived)],
     ['Start', job => at(job.start)], ['End', job => at(job.end)],
     run.deadlines.length > 0 && ['Deadline', job => job.deadline === null ? '' : `${at(job.deadline)}, ${deadlineState(job)}`],

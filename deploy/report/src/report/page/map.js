@@ -3,7 +3,7 @@
 const MOST_LISTED = 12;
 const MAP_MARGIN = 50;
 /** The usual height of the headline, the player and the legend, which share the first screen with the map. */
-const ABOVE_MAP_PX = 340;
+const ABOVE_MAP_PX = 360;
 /** The paths of up to this many robots are shown in a room from the start. */
 const FEW_PATHS = 4;
 
@@ -42,6 +42,8 @@ class MapView {
       this.legend, this.siteLegend, this.now, this.roster);
     clock.listeners.push(() => this.camera && this.draw());
     onResize(this.frame, () => this.layOut());
+    // Nothing has the focus on a fresh page.
+    onZoomKey(document, factor => this.zoomBy(factor));
   }
 
   show(run) {
@@ -52,15 +54,11 @@ class MapView {
       this.choice.replaceChildren(h('option', { value: '' }, 'none'), ...run.robots.map(name => h('option', { value: name }, name)));
       this.choice.value = this.chosen || '';
     }
-    const short = name => /\d$/.test(name) ? name.match(/\d+$/)[0].slice(-3) : name.slice(0, 2);
-    const tags = run.robots.map(short);
-    const distinct = new Set(tags).size === tags.length || tags.length > 99;
     const types = new Map(Object.values(run.map.legend.robot_types).flatMap((robots, type) => robots.map(name => [name, type])));
-    this.dots = run.team.map((robot, i) => ({ robot, tag: distinct ? tags[i] : robot.name[0] + tags[i], type: types.get(robot.name) ?? 0,
+    this.dots = run.team.map(robot => ({ robot, type: types.get(robot.name) ?? 0,
       flights: flightsOf(robot, run.map), trail: s('path', { class: 'trail', style: `--c:${robot.colour}` }) }));
     this.dotsByName = new Map(this.dots.map(dot => [dot.robot.name, dot]));
     this.flyers = this.dots.filter(dot => dot.flights.length > 0);
-    this.marked = new Set(run.map.targets.flatMap(target => target.goals.map(goal => goal.text)));
     const spotsOf = spotFinder(run.map);
     this.restrictions = run.restrictions.map(restriction => ({ ...restriction, spots: spotsOf(restriction) })).filter(({ spots }) => spots.length);
     fill(this.siteLegend, siteLegend(run.map.legend, this.restrictions, workKeys(run)));
@@ -68,7 +66,7 @@ class MapView {
     if (run.team.some(robot => robot.restrictions.length)) this.legend.append(this.stoppedKey);
     const times = [...run.map.things.flatMap(thing => thing.history.map(([time]) => time)), ...run.goals.flatMap(goal => goal.open.flat()),
       ...run.map.things.flatMap(thing => thing.delivered.flat()), ...this.restrictions.flatMap(({ span }) => span), ...beliefChanges(run), ...goalChanges(run),
-      ...run.team.flatMap(robot => robot.tools.flatMap(([, spans]) => spans.flat()))];
+      ...[...run.map.things, ...run.map.targets].map(({ known }) => known), ...run.team.flatMap(robot => robot.tools.flatMap(([, spans]) => spans.flat()))];
     if (run.hidden.subjects.some(subject => subject.facts[0].place !== null)) this.legend.append(this.beliefKey);
     this.changes = unique(times).filter(time => time !== null).sort((a, b) => a - b);
     this.layOut();
@@ -170,11 +168,11 @@ class MapView {
     const stacks = new Map();
     const addChip = (place, name, kind) => append(stacks, place, { text: shortName(name, map.household), kind });
     const unnamed = new Map();
-    lying.forEach((things, place) => things.forEach(thing => this.named.has(thing.name)
+    lying.forEach((things, place) => things.forEach(thing => this.named.has(thing.name) && isKnown(thing, time)
       ? addChip(place, thing.name, during(thing.delivered, time) ? 'delivered' : 'lying') : append(unnamed, place, thing)));
     const looseMarks = addTargets(stacks, this.run, this.camera, time);
     const open = [];
-    for (const goal of goals.filter(goal => isOpen(goal, time) && goal.place !== null && !this.marked.has(goal.text))) {
+    for (const goal of goals.filter(goal => isOpen(goal, time) && goal.place !== null)) {
       const name = !goal.text.startsWith('(not ') && [...this.named].find(name => goalWords(goal).includes(lower(name)));
       if (name) addChip(goal.place, name, 'wanted');
       else open.push(goal);
@@ -212,11 +210,12 @@ class MapView {
     });
     if (place !== undefined) {
       const targets = run.map.targets.filter(target => target.place === place);
-      const things = [...this.lying.get(place) || [], ...targets].map(thing => thing.name).filter(Boolean);
+      const things = [...this.lying.get(place) || [], ...targets].filter(thing => thing.name && isKnown(thing, time)).map(thing => thing.name);
+      const isHiding = [...this.lying.get(place) || [], ...targets].some(thing => !isKnown(thing, time));
       const wanted = [...run.goals.filter(goal => goal.place === place), ...targets.flatMap(target => target.goals)];
       const goals = unique(wanted.filter(goal => isOpen(goal, time)).map(goal => goal.text));
       items.unshift(h('li', { class: 'whole' }, h('strong', {}, run.map.places[place].name), ' ',
-        things.length ? `contains ${few(things)}` : 'is empty', goals.length > 0 && ` · open goals: ${few(goals)}`));
+        things.length ? `contains ${few(things)}` : isHiding ? 'contains nothing that has a job yet' : 'is empty', goals.length > 0 && ` · open goals: ${few(goals)}`));
     }
     fill(this.roster, h('ul', { class: 'roster' }, items));
   }
@@ -250,10 +249,8 @@ class MapView {
 
   key(event) {
     const shift = { ArrowLeft: [60, 0], ArrowRight: [-60, 0], ArrowUp: [0, 60], ArrowDown: [0, -60] }[event.key];
-    const factor = ZOOM_KEYS[event.key];
     if (event.ctrlKey || event.metaKey) return;
     if (shift && this.zoom > 1) this.pan(...shift);
-    else if (factor !== undefined) this.zoomBy(factor);
     else return this.clock.key(event);
     event.preventDefault();
   }
@@ -297,13 +294,14 @@ function along(points, part) {
   return between(points[leg], points[leg + 1], left / (lengths[leg] || 1));
 }
 
-function robotDot({ robot, tag, type }, r) {
+function robotDot({ robot, type }, r) {
+  const size = r * Math.min(0.98, 2.4 / robot.tag.length);
   const detailed = r >= 6;
   const gauge = robot.battery && detailed && outline(type, r + 1.5, { pathLength: 100, transform: 'rotate(-90)' });
   const chips = s('g');
   const element = s('g', { 'data-robot': robot.name, style: `--c:${robot.colour}` }, s('title', {}, robot.name),
     outline(type, r, { class: 'body' }), gauge,
-    detailed && s('text', { y: pixel(r * 0.33), style: `font-size:${pixel(r * (tag.length > 2 ? 0.8 : 0.98))}px` }, tag),
+    detailed && s('text', { y: pixel(size * 0.34), style: `font-size:${pixel(size)}px` }, robot.tag),
     s('path', { class: 'load', d: square([r * 0.75, -r * 0.75], Math.max(3, r * 0.75)) }),
     robot.restrictions.length > 0 && s('path', { class: 'stop', d: square([0, 0], 2 * r + 7) }),
     robot.absences.length > 0 && s('path', { class: 'cross', d: `M${-r} ${-r}L${r} ${r}M${r} ${-r}L${-r} ${r}` }), chips);

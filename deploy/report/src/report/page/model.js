@@ -45,8 +45,7 @@ function understand(data) {
     crew.forEach(member => member.steps.push(step));
     return step;
   });
-  run.jobs = data.account.jobs.map(([name, state, robots, start, end, arrived, deadline, reward, reason]) =>
-    ({ name, state, robots, start, end, arrived, deadline, reward, reason }));
+  run.jobs = data.account.jobs.map(row => Object.fromEntries(data.account.job_keys.map((key, i) => [key, row[i]])));
   run.deadlines = run.jobs.filter(job => job.deadline !== null);
   run.account = { ...data.account, faults: data.account.faults.map(fault => ({ ...fault, events: [] })) };
   lines.forEach(line => run.account.faults[line.card]?.events.push(line));

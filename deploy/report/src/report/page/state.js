@@ -66,10 +66,14 @@ function activityText(run, { state, step, fault, restrictions }) {
 
 const isOpen = (goal, time) => goal.open.some(span => within(time, span));
 
+/** The map names a target or a thing only once its first job has arrived or been found. */
+const isKnown = ({ known }, time) => known !== null && known <= time;
+
 function summaryAt(run, states, time) {
   const words = states.map(({ state, restrictions }) => restrictions ? spaced(restrictions[0].cause) : state).filter(word => word !== 'removed');
   const count = state => words.filter(word => word === state).length;
   const robots = unique(['working', 'driving', 'waiting', 'idle', 'failed', 'silent', 'lost', ...words]).filter(count).map(state => `${count(state)} ${state}`);
-  const open = run.goals.filter(goal => isOpen(goal, time)).length;
-  return `Robots: ${robots.join(', ')}.${run.goals.length ? ` Open goals: ${open} of ${run.goals.length}.` : ''}`;
+  const [what, all] = run.has_job_times ? ['jobs', run.jobs] : ['goals', run.goals];
+  const open = all.filter(one => run.has_job_times ? one.arrived !== null && within(time, [one.arrived, one.end]) : isOpen(one, time));
+  return `Robots: ${robots.join(', ')}.${all.length ? ` Open ${what}: ${open.length} of ${all.length}.` : ''}`;
 }

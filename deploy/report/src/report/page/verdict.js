@@ -14,7 +14,7 @@ function verdict(run) {
       : run.of('injected').some(l => l.landed) ? ', although faults were injected' : '';
   const said = run.missions.total ? missionTotals(run.missions) : {
     running: [`Running: ${plural(run.applied.length, 'step')} done${although.replace(', although', ';')}.`, ''],
-    success: [run.applied.length || !run.planned.length ? `Done${steps}${although}.` : 'A plan was found.', 'good'],
+    success: shortfall(run, steps, although, victims) ?? [run.applied.length || !run.planned.length ? `Done${steps}${although}.` : 'A plan was found.', 'good'],
     goal_not_reached: ['The team finished without reaching the goal.', 'bad'],
     infeasible: ['The goal is infeasible for this team.', 'bad'],
     gave_up: ['The team gave up.', 'bad'],
@@ -38,6 +38,15 @@ function verdict(run) {
     h('p', { class: 'facts' }, run.jobs.length > 0 && [h('a', { id: 'totals', href: '#jobs' }, run.account.totals.replace(/ jobs?/, '$& done')), ' · '], [detail, run.task.scene, plural(run.robots.length, 'robot'), plural(run.applied.length, 'step'), `seed ${run.task.seed ?? 0}`,
       run.task.bus, end && `${time(end.t)} real time`, run.begin.clock && new Date(run.begin.clock.unix_us / 1e3).toISOString()
         .replace('T', ' ').slice(0, 16) + ' UTC'].filter(Boolean).join(' · ')));
+}
+
+/** A run succeeds even if it leaves out optional jobs. That is green only if it has left out none. */
+function shortfall(run, steps, although, victims) {
+  const done = run.jobs.filter(job => job.state === 'done');
+  if (done.length === run.jobs.length) return null;
+  const isUnrewarded = run.jobs.some(job => job.reward > 0) && !done.some(job => job.reward > 0);
+  const tone = isUnrewarded && victims.length ? 'bad' : isUnrewarded || although ? 'ask' : '';
+  return [`${run.account.totals.replace(/ jobs?/, `$& done${steps}`)}${although.replace(', although', ';')}.`, tone];
 }
 
 function missionTotals({ total, states }) {

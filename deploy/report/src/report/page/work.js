@@ -46,7 +46,7 @@ function addTargets(stacks, run, camera, time) {
     const count = `${states.filter(state => state === 'done').length}/${states.length}`;
     const isFew = targets.length <= MOST_TARGET_CHIPS && own.length <= MOST_TARGETS_AT_A_PLACE && own.every(({ goals }) => goals.length <= MOST_MARKS_IN_A_CHIP);
     if (hasRoom && isFew) {
-      const chips = own.map(({ name, goals }) => ({ text: name ?? '', kind: 'target', marks: marksOf(goals) }));
+      const chips = own.filter(target => isKnown(target, time)).map(({ name, goals }) => ({ text: name ?? '', kind: 'target', marks: marksOf(goals) }));
       chips.filter(({ text, marks }) => text || marks.length).forEach(one => append(stacks, place, one));
     } else if (states.length > 0) {
       const state = jointState(states);
