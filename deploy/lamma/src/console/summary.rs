@@ -88,7 +88,7 @@ pub fn summary(launched: &Launched, findings: &Findings) -> String {
         tidy.left[MOST_LISTED].fact = format!("{rest} more");
         tidy.left[MOST_LISTED].reason = "see result.json".into();
     }
-    let mut out = show::result(&brief, false, findings) + &service_line(findings.rounding, findings.is_site);
+    let mut out = show::result(&brief, false, findings.rounding, findings.is_site) + &service_line(findings);
     // Writing to a string does not fail.
     if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {
         let _ = writeln!(

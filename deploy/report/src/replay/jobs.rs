@@ -40,7 +40,7 @@ fn of_rows<'a>(run: &Run, rows: &'a [JobResult]) -> Vec<Progress<'a>> {
     let since = |from: Option<f64>, to| from.map(|from| Spans::between(from, to)).unwrap_or_default();
     let mut jobs = Vec::new();
     for row in rows {
-        let arrived = Option::<f64>::from(row.arrived).filter(|_| row.state != JobState::Undiscovered);
+        let arrived = row.arrived.filter(|_| row.state != JobState::Undiscovered);
         let robot = row.robots.first().and_then(|name| run.history.names.find(name));
         jobs.push(Progress {
             name: &row.name,
