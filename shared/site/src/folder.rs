@@ -4,12 +4,9 @@ use std::hash::Hasher;
 use std::path::Path;
 
 use fnv::FnvHasher;
-use lamma_world::{ON_LOST_FILE, WorldError};
+use lamma_world::{ON_LOST_FILE, SITE_NOTICE, WorldError};
 
 use crate::error::Result;
-
-const NOTICE: &str =
-    "Generated from a site file. Once you edit this file, lamma no longer overwrites it. Checksum:";
 
 /// Writes all files, or none if one of them exists and is not an unedited generated file.
 pub(crate) fn write_generated(folder: &Path, files: &[(&str, String)]) -> Result<()> {
@@ -46,7 +43,7 @@ fn first_line(name: &str, body: &str) -> String {
     let mut hasher = FnvHasher::default();
     hasher.write(body.as_bytes());
     let comment = if name.ends_with(".toml") { '#' } else { ';' };
-    format!("{comment} {NOTICE} {:016x}", hasher.finish())
+    format!("{comment} {SITE_NOTICE} {:016x}", hasher.finish())
 }
 
 #[cfg(test)]
@@ -55,6 +52,6 @@ mod tests {
 
     #[test]
     fn a_stored_checksum_still_matches() {
-        assert!(is_unedited("domain.pddl", &format!("; {NOTICE} 85944171f73967e8\nfoobar")));
+        assert!(is_unedited("domain.pddl", &format!("; {SITE_NOTICE} 85944171f73967e8\nfoobar")));
     }
 }

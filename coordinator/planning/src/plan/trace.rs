@@ -74,7 +74,7 @@ impl Trace {
         let (mut state, mut writer) = (model.start.clone(), Map::default());
         let reads_derived = watchers.contains_key(&Resource::<AtomId>::Derived);
         let is_watched = |id: AtomId| reads_derived || watchers.contains_key(&Resource::Atom(id));
-        let mut consumer: Vec<Option<usize>> = vec![None; steps.len()];
+        let mut consumers = Consumers::new(steps.len());
         let achievers = |lot: &Lot, state: &_, writer: &Map<Resource<AtomId>, usize>| -> BTreeSet<usize> {
             let mut used = Accesses::<AtomId>::new();
             reads(model, &lot.ground, Some(state), &mut used);
@@ -117,9 +117,7 @@ impl Trace {
                 touched.extend(followers[lot.subgoal].iter().flat_map(|&s| &open[s]));
             }
             let Some(footprint) = footprints.get(at) else { break };
-            for &producer in read(&footprint.accesses).filter_map(|resource| writer.get(resource)) {
-                consumer[producer].get_or_insert(at);
-            }
+            consumers.note(at, footprint, &writer);
             let mut undone = BTreeSet::new();
             for resource in written(&footprint.accesses) {
                 writer.insert(*resource, at);
@@ -151,22 +149,50 @@ impl Trace {
                 }
             }
         }
-        trace.attribute(model, steps, &consumer);
+        trace.attribute(model, steps, &consumers);
         trace
     }
 
     /// A step that achieves no lot serves what the first step that relies on it serves, or else its robot's next one.
     /// A move serves the next one first: another robot may only wait for the place that it leaves.
-    fn attribute(&mut self, model: &Model, steps: &[TeamStep], consumer: &[Option<usize>]) {
+    fn attribute(&mut self, model: &Model, steps: &[TeamStep], consumers: &Consumers) {
         let mut next = BTreeMap::new();
         for (at, step) in steps.iter().enumerate().rev() {
             let own = next.insert(step.agent, at);
+            let consumer = consumers.of_facts[at].or(consumers.of_anything[at]);
             let yields = model.is_move(&step.action.act)
-                && consumer[at].is_some_and(|later| steps[later].agent != step.agent);
-            let later = if yields { own.or(consumer[at]) } else { consumer[at].or(own) };
+                && consumer.is_some_and(|later| steps[later].agent != step.agent);
+            let later = if yields { own.or(consumer) } else { consumer.or(own) };
             if let Some(later) = later.filter(|_| self.serves[at].is_empty()) {
                 self.serves[at] = self.serves[later].clone();
             }
         }
+    }
+}
+
+/// For each step, the first later one that reads what it has written.
+struct Consumers {
+    /// Only a fact that a step has changed shows its purpose. Every step of a robot may use its battery, or mark it as free.
+    of_facts: Vec<Option<usize>>,
+    of_anything: Vec<Option<usize>>,
+    changed_by: Map<AtomId, usize>,
+}
+
+impl Consumers {
+    fn new(steps: usize) -> Self {
+        Consumers { of_facts: vec![None; steps], of_anything: vec![None; steps], changed_by: Map::default() }
+    }
+
+    fn note(&mut self, at: usize, footprint: &Footprint, writer: &Map<Resource<AtomId>, usize>) {
+        for resource in read(&footprint.accesses) {
+            let Some(&producer) = writer.get(resource) else { continue };
+            self.of_anything[producer].get_or_insert(at);
+            if let Resource::Atom(atom) = resource
+                && let Some(&changer) = self.changed_by.get(atom)
+            {
+                self.of_facts[changer].get_or_insert(at);
+            }
+        }
+        self.changed_by.extend(footprint.facts.iter().map(|&(atom, _)| (atom, at)));
     }
 }

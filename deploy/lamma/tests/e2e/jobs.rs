@@ -167,6 +167,19 @@ fn an_undiscovered_job_has_not_arrived() {
 }
 
 #[test]
+fn a_step_belongs_to_the_sub_task_that_needs_it() {
+    let folder = shipped("solar");
+    run(&folder, &["--run-dir", "run"]);
+    let events = crate::report::record(&folder.0.join("run"));
+    let event = |kind: &str| events.iter().find(|event| event["kind"] == kind).unwrap();
+    let subtasks = event("understood")["subtasks"].as_array().unwrap();
+    let washing = subtasks.iter().find(|subtask| subtask["goal"] == "(washed panel1)").unwrap();
+    let steps = event("plan")["steps"].as_array().unwrap();
+    let inspection = steps.iter().find(|it| it["action"] == "inspect" && it["args"][0] == "panel1").unwrap();
+    assert_eq!(inspection["subtasks"], json!([washing["id"]]));
+}
+
+#[test]
 fn a_site_offers_only_the_kinds_that_its_author_wrote() {
     let refused = output(&shipped("solar"), &["run", "--world", "w", "--fault", "kill nobody at time 1"]);
     let message = String::from_utf8_lossy(&refused.stderr);

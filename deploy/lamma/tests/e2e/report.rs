@@ -20,7 +20,7 @@ use crate::tools::{Folder, README, json, output, run_args};
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 const TASKS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/tasks/mat-thor.jsonl");
 
-fn record(folder: &Path) -> Vec<Value> {
+pub fn record(folder: &Path) -> Vec<Value> {
     let text = std::fs::read_to_string(folder.join("record.jsonl")).unwrap();
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }

@@ -134,7 +134,8 @@ impl Pddl {
         // As the last one, it leaves the domain together with the action for a lost robot.
         requirements.sort_by_key(|requirement| *requirement == ":conditional-effects");
         let requirements = requirements.join(" ");
-        let mut text = format!("{}\n", lamma_world::SITE_HEADING);
+        let mut text =
+            String::from("; What the robots can do. Distances are in metres, and times are in seconds.\n");
         let _ = write!(
             text,
             "(define (domain site)\n  (:requirements {requirements})\n  (:types{})\n",
