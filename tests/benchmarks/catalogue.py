@@ -132,6 +132,10 @@ BENCHMARKS = {
         "tests/benchmarks/combined/campaign.py",
         higher=("succeeded", "jobs done"),
     ),
+    "awkward": Benchmark(
+        "awkward random sites, with a checker of each run and of the claims in its reasons",
+        "tests/benchmarks/awkward/campaign.py",
+    ),
     "rewards": Benchmark(
         "overloaded sites with 12 jobs beside the optimum, and one with 500 beside a greedy scheduler",
         "tests/benchmarks/rewards/overloaded.py",
