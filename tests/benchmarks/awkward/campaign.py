@@ -84,7 +84,7 @@ class Campaign:
         counts = {kind: [self.verdicts[kind, holds] for holds in (True, False, None)] for kind in kinds}
         counts["all claims"] = [sum(row[column] for row in counts.values()) for column in range(3)]
         print(f"\n{Markdown(['claim', 'true', 'false', 'undecided'], [[kind, *map(str, row)] for kind, row in counts.items()])}\n")
-        for heading, is_known in ("Findings:", False), ("Findings that issue 149's faults explain:", True):
+        for heading, is_known in ("Findings:", False), ("Findings that known faults explain:", True):
             codes = [it for it in self.seeds_by_code if (it in KNOWN_FAULTS) == is_known]
             print(heading, *(f"{it}: {' '.join(dict.fromkeys(self.seeds_by_code[it]))}" for it in codes), sep="\n    ")
             print("" if codes else "    none\n", end="")
