@@ -15,7 +15,8 @@ from awkward.replay import Replay
 from awkward.timeline import Timeline
 from combined.cases import Case
 
-SEEDS = [*(("storm", seed) for seed in range(5)), *(("day", seed) for seed in range(3))]
+# Quick runs that leave jobs undone for different reasons.
+SEEDS = [*(("storm", seed) for seed in (2, 5, 10, 14, 18)), *(("day", seed) for seed in (1, 5, 7))]
 
 
 @pytest.mark.parametrize(("family", "seed"), SEEDS)

@@ -95,7 +95,9 @@ def others_preferred(job: Job, view: Prospects, deadline: str | None) -> Iterato
     is_unknown = not has_plan or any(map(view.run.job_of, timeline.running(view.moment)))
     yield Claim("there were other jobs", decided(proved=others, refuted=not others and not is_unknown), "the plan had no job")
     holds = decided(proved=view.witness(job), refuted=view.is_impossible(job))
-    yield Claim("it was possible alone", holds, f"even alone it could not end before {view.bound(job):.3f}")
+    bound = view.bound(job)
+    truth = f"even alone it could not end before {bound:.3f}" if bound < INF else "even alone it fitted no available robot"
+    yield Claim("it was possible alone", holds, truth)
 
 
 def does_not_fit(job: Job, view: Prospects, deadline: str | None, robots: str | None, end: str, alone: str | None) -> Iterator[Claim]:
