@@ -18,6 +18,7 @@ LOSS = rf"({NAME}) (?:went offline|is silent, and counts as lost at (?:time ([\d
 # A semicolon also joins the two causes of one job.
 NEXT_SENTENCE = rf"; (?!at {TIME}, (?!no way was found))"
 ADVICE = r"(?:, and \d+ more jobs? do(?:es)? not fit)?\. Pass --best-effort to do the jobs that fit, or make jobs optional with a `?reward`?"
+NO_JOINT_PLAN = "joint planning: no timed plan was found, which does not prove that there is none"
 
 
 def check(timeline: Timeline, verdicts: Verdicts) -> Iterator[Finding]:
@@ -28,7 +29,7 @@ def check(timeline: Timeline, verdicts: Verdicts) -> Iterator[Finding]:
         if not text:
             yield MISSING, about
             continue
-        if word := jargon(run, text):
+        if word := jargon(run, re.sub(ADVICE, "", text)):
             yield IN_PDDL, f'{about}: {word} in "{text}"'
         if about in run.site.jobs:
             parts = [sentences.of_row(timeline, run.site.jobs[about], text)]
@@ -61,7 +62,7 @@ def sentence(timeline: Timeline, text: str) -> Iterator[Claim]:
     if text == "no robot is left":
         left = timeline.run.site.robots.keys() - timeline.run.lost
         yield Claim("no robot was left", not left, f"{sorted(left)} were left")
-    elif text == "no plan was found":
+    elif text in ("no plan was found", NO_JOINT_PLAN):
         yield Claim("no plan existed", None)
     elif not re.fullmatch(r"and \d+ more", text):
         yield from sentences.of_outcome(timeline, text)

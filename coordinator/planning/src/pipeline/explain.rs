@@ -114,13 +114,17 @@ impl Market<'_> {
                 facts.push((goal.clone(), common.clone()));
             }
         }
-        LeftOut {
+        let mut completed = LeftOut {
             facts,
             name: self.task.job_name(lot),
             subgoal: self.request.subgoals[lot.subgoal].id.clone(),
             is_optional: self.task.worth(lot).is_optional,
             ..part.clone()
+        };
+        if let Some(cause) = self.task.missed_final_place(lot).filter(|_| part.cause != Cause::NotReplanned) {
+            completed.set_cause(&cause);
         }
+        completed
     }
 
     /// Who does a lot: whole crews, but no robot that only drives out of the way.

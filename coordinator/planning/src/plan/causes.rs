@@ -17,7 +17,10 @@ impl DecomposedTask<'_> {
 
     /// Why a lot is left out, for the end of an auction that has no plan.
     pub(crate) fn in_words(&self, lot: &Lot, cause: &Cause) -> String {
-        self.wording().shortfall(&self.job_name(lot), &Reason::new(self.request.now, cause.clone()))
+        self.wording().shortfall(
+            &self.job_name(lot),
+            &Reason::new(self.request.now, self.missed_final_place(lot).unwrap_or_else(|| cause.clone())),
+        )
     }
 
     /// Leaves a lot out for a planner's reason, or for a plainer one.
@@ -26,19 +29,20 @@ impl DecomposedTask<'_> {
         self.left_out.insert(lot, left_out);
     }
 
-    /// A planner explains in the terms of the PDDL. A shift's end says more, and so does any robot to a site's author.
+    /// A planner explains in the terms of the PDDL, which say nothing to a site's author.
     pub(crate) fn plainest(&self, lot: &Lot, cause: Cause) -> Cause {
-        let is_site = self.request.jobs.is_site();
-        let (Cause::Explained { .. }, Some(fact)) = (&cause, only_fact(&lot.goal)) else { return cause };
-        if let Some(robot) = &self.request.subgoals[lot.subgoal].final_place {
-            let shift_end = self.index().shift_end(robot);
-            let place =
-                Vec::from_iter(fact.args.iter().filter(|arg| *arg != robot).map(Name::as_str)).join(" ");
-            if is_site || shift_end.is_some() {
-                return Cause::FinalPlace { robot: robot.clone(), place, shift_end };
-            }
-        }
-        if is_site { self.no_robot(lot, false) } else { cause }
+        let is_planners = matches!(cause, Cause::Explained { .. }) && only_fact(&lot.goal).is_some();
+        if is_planners && self.request.jobs.is_site() { self.no_robot(lot, false) } else { cause }
+    }
+
+    /// The cause for a lot that is a final place, which replaces those that are meant for jobs. `None` for another lot, and where
+    /// a planner's explanation says more.
+    pub(crate) fn missed_final_place(&self, lot: &Lot) -> Option<Cause> {
+        let robot = self.request.subgoals[lot.subgoal].final_place.as_ref()?;
+        let (fact, shift_end) = (only_fact(&lot.goal)?, self.index().shift_end(robot));
+        let place = Vec::from_iter(fact.args.iter().filter(|arg| *arg != robot).map(Name::as_str)).join(" ");
+        let is_plainer = self.request.jobs.is_site() || shift_end.is_some();
+        is_plainer.then(|| Cause::FinalPlace { robot: robot.clone(), place, shift_end })
     }
 
     /// The cause for a job that no available robot has a plan for.
