@@ -105,6 +105,11 @@ pub enum Trouble {
         "the vehicle has not accepted the order, but may still do so; if it does not, use `lamma resolve`. {0}"
     )]
     Unanswered(String),
+    #[error(
+        "the vehicle's battery is not above the critical level of {0:.0} % in its factsheet, and the domain has no \
+         action that charges it; charge it by hand"
+    )]
+    LowBattery(f64),
     #[error("the vehicle is paused")]
     Paused,
     #[error("the vehicle is executing the order `{0}` from another master control system; cancel that order")]

@@ -18,6 +18,8 @@ pub struct Vehicle {
     pub nodes: Arc<[Node]>,
     /// The site's lanes, as indices of their nodes.
     pub lanes: Arc<[[usize; 2]]>,
+    /// Whether any step that it can be given is a charge.
+    pub can_charge: bool,
 }
 
 /// A place as vehicles know it.

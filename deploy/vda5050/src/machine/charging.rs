@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::ids::level_in_order;
 use super::{Master, Outcome, Stage};
 use crate::message::{ActionStatus, Charging, Scope, State};
-use crate::report::Failure;
+use crate::report::{Failure, Trouble};
 use crate::step::{StepKind, Work};
 
 /// How long after `startCharging` the vehicle must say that it charges.
@@ -107,10 +107,15 @@ impl Master {
         self.contact.factsheet.charging.critical.filter(|critical| level <= *critical)
     }
 
+    /// A vehicle at its critical level takes no steps if none of them could lead to a charge.
+    pub(super) fn flat_battery(&self, state: &State) -> Option<Trouble> {
+        self.critical_level(state).filter(|_| !self.can_charge).map(Trouble::LowBattery)
+    }
+
     /// Why the factsheet rules a step out at the battery's present level.
     ///
-    /// At the critical level, one failure tells the team to send the vehicle to a charger. Any later step but a pick may be
-    /// needed on that way: a move, a door, docking, or setting a load down.
+    /// At the critical level, one failure tells the team, which then hands out only the steps that lead to a charger. Any step
+    /// but a pick may be among those: a move, even a detour, a door, docking, or setting a load down.
     pub(super) fn battery_refusal(&self, kind: &StepKind, state: &State) -> Option<Failure> {
         if kind.is_charge() {
             let level = state.battery.percent?;

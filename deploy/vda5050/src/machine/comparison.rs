@@ -55,6 +55,7 @@ impl Master {
         let doubt = takeover.or(off_node);
         let trouble =
             doubt.clone().or_else(|| self.standstill(now, state)).or_else(|| self.wrong_load(state));
+        let trouble = trouble.or_else(|| self.flat_battery(state));
 
         let is_new_level =
             |level: &f64| self.told.battery.is_none_or(|old| (level - old).abs() >= BATTERY_STEP);

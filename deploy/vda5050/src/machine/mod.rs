@@ -126,7 +126,8 @@ pub(crate) struct Master {
     /// The level beyond which the battery did not rise when it was last charged to the end.
     plateau: Option<f64>,
     supply: Supply,
-    /// A step has been withheld since the battery fell to its critical level.
+    can_charge: bool,
+    /// A step has been withheld since the battery fell to its critical level, and no charge has followed.
     has_told_low_battery: bool,
     has_answered: bool,
     told: Told,
@@ -152,6 +153,7 @@ impl Master {
             field_violated_at: None,
             plateau: None,
             supply: Supply::default(),
+            can_charge: vehicle.can_charge,
             has_told_low_battery: false,
             has_answered: false,
             told: Told::default(),
@@ -347,6 +349,8 @@ impl Master {
             self.steps.iter_mut().for_each(Open::follow_failure);
             self.last_failed = Some(step.id.clone());
         }
+        // The team takes the vehicle for recharged, although the charge may have ended at the critical level.
+        self.has_told_low_battery &= failure.is_some() || !step.kind.is_charge();
         if let Some(belief) = &mut self.belief {
             belief.steps.retain(|id| *id != step.id);
             match &step.kind {

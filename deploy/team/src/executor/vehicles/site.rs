@@ -131,7 +131,27 @@ impl Site {
             (nodes.collect(), self.graphs.iter().flatten().filter_map(ends).collect())
         });
         let manufacturer = manufacturer.map(String::from);
-        Vehicle { manufacturer, serial: serial.into(), nodes: nodes.clone(), lanes: lanes.clone() }
+        let can_charge = self.can_charge(robot);
+        Vehicle {
+            manufacturer,
+            serial: serial.into(),
+            nodes: nodes.clone(),
+            lanes: lanes.clone(),
+            can_charge,
+        }
+    }
+
+    fn can_charge(&self, robot: &str) -> bool {
+        let is_charge =
+            |skill: &Skill| matches!(skill, Skill::Work { action_type, .. } if action_type == Action::CHARGE);
+        self.skills(robot).any(is_charge) || self.actions.values().any(|it| it.action_type == Action::CHARGE)
+    }
+
+    /// A robot's skills. One that was added to a standing team may have those of any declared robot.
+    fn skills(&self, robot: &str) -> impl Iterator<Item = &Skill> {
+        let is_added = self.robot(robot).is_none();
+        let alike = self.robots.iter().filter(move |(name, _)| is_added || name.eq_ignore_ascii_case(robot));
+        alike.flat_map(|(_, robot)| robot.skills.values())
     }
 
     pub fn start(&self, robot: &str) -> Option<&str> {
@@ -263,12 +283,8 @@ impl Site {
             }
         }
         belief.occupied.retain(|place| !self.shared.contains(place));
-        let skills = self
-            .robots
-            .iter()
-            .filter(|(name, _)| self.robot(robot).is_none() || name.eq_ignore_ascii_case(robot));
-        let handles_loads = skills
-            .flat_map(|(_, robot)| robot.skills.values())
+        let handles_loads = self
+            .skills(robot)
             .any(|skill| matches!(skill, Skill::Work { load_change, .. } if *load_change != 0));
         belief.loads = (handles_loads && !self.carrying.is_empty()).then_some(loads);
         belief

@@ -222,6 +222,27 @@ fn a_vehicle_at_its_critical_level_says_so_and_picks_nothing_until_it_has_charge
 }
 
 #[test]
+fn a_charge_that_ends_at_the_critical_level_frees_no_vehicle() {
+    let mut bench = with_charging(&json!({"criticalLowChargingLevel": 70}));
+    let refusal = "failed: the vehicle's battery is not above the critical level of 70 %";
+    for (id, step, outcome) in
+        [("a", drive(0, 1), refusal), ("b", top_up(), "done"), ("c", drive(0, 1), refusal)]
+    {
+        bench.start(id, step);
+        bench.expect(8.0, &[&format!("{id} {outcome}")]);
+    }
+}
+
+#[test]
+fn a_vehicle_that_no_step_can_charge_is_unavailable_at_its_critical_level() {
+    let mut bench = with_charging(&json!({"criticalLowChargingLevel": 50}));
+    bench.master.can_charge = false;
+    bench.expect(2.0, &["the vehicle's battery is not above the critical level of 50 %"]);
+    bench.model.battery = 80.0;
+    bench.expect(40.0, &["available"]);
+}
+
+#[test]
 fn an_action_that_waits_for_an_intervention_is_cancelled_and_fails() {
     let mut bench = Bench::ready("3.0.0", |model| (model.is_retriable, model.finds_load) = (true, false));
     bench.start("a", work("pick", 0));

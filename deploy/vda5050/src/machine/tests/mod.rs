@@ -355,6 +355,7 @@ impl Bench {
 fn master(session: u32) -> Master {
     let lanes = (0..NODES).flat_map(|from| neighbours(from).into_iter().map(move |to| [from, to]));
     let nodes = (0..NODES).map(node).collect();
-    let vehicle = Vehicle { manufacturer: None, serial: "r1".into(), nodes, lanes: lanes.collect() };
+    let vehicle =
+        Vehicle { manufacturer: None, serial: "r1".into(), nodes, lanes: lanes.collect(), can_charge: true };
     Master::new(&vehicle, Setup { interface: "+".into(), session, epoch: Duration::ZERO })
 }
