@@ -194,6 +194,17 @@ class Teams(Case):
         self.assertIn("takes no more charge", overcharge.reason)
         self.assertEqual((overcharge.state, c1.did.count("startCharging"), team.status().alarms), ("failed", 1, []))
 
+    def test_a_vehicle_at_its_critical_level_charges_before_it_leaves_the_charger(self) -> None:
+        for is_standing in (False, True):
+            with self.subTest(is_standing=is_standing):
+                rig = self.rig()
+                c1, _ = Sparing(rig, "maker/C1", "siding1", -3, 2, 55), Mock(rig, "maker/0042", "siding2", -3, -2)
+                if is_standing:
+                    self.assertEqual(rig.up().submit(goal="(stands c1 north)").wait(120).state, "done")
+                else:
+                    rig.lamma("run", "--world", rig.world, "--goal", "(stands c1 north)", "--executor", rig.url)
+                self.assertEqual(c1.did[:4], ["startCharging", "stopCharging", "siding1-Gate 1", "Main lane"])
+
     def test_leaving_ends_a_charge(self):
         team, c1 = self.charging_by_the_idle_rule()
         team.leave("c1")

@@ -123,6 +123,7 @@ impl Coordinator {
     }
 
     pub(crate) fn count_failure(&mut self, act: Act, reason: &str) {
+        self.note_battery(&act, reason);
         let is_at_rate = self.fails_at_rate();
         for act in self.config.team.equivalents(&act) {
             let failures = self.mission.failures.entry(act.to_string()).or_default();

@@ -100,6 +100,11 @@ pub(crate) struct MissionState {
     /// The last epoch whose plan only finishes the work inside open envelopes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub envelopes_epoch: Option<Epoch>,
+    /// The members whose vehicles are at their critical battery level, and the last epoch whose plan only recharges them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub low_batteries: BTreeSet<usize>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recharge_epoch: Option<Epoch>,
     #[serde(default, skip_serializing_if = "Carried::is_empty")]
     pub carried: Carried,
     #[serde(default)]
@@ -222,6 +227,8 @@ impl MissionState {
             expected_replans: 0,
             plan_start: 0.0,
             envelopes_epoch: None,
+            low_batteries: BTreeSet::new(),
+            recharge_epoch: None,
             plan_epoch: Epoch(0),
             allowance: Allowance::default(),
             failures: BTreeMap::new(),

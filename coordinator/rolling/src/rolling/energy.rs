@@ -183,11 +183,19 @@ impl RollingPlan {
         }
     }
 
-    /// Has the robots recharge whose committed steps leave them at their critical level.
+    /// Whether a robot's committed steps leave it at its critical level.
+    fn is_critical(&self, robot: RobotId) -> bool {
+        let critical = self.availability[self.site.member(robot)].critical_level;
+        self.site
+            .level(robot, &self.projection.state)
+            .zip(critical)
+            .is_some_and(|(level, most)| level <= most)
+    }
+
+    /// Has the robots recharge that are at their critical level.
     pub(super) fn recharge_critical(&mut self) {
         for robot in self.site.robot_ids() {
-            if let Some(critical) = self.availability[self.site.member(robot)].critical_level
-                && self.site.level(robot, &self.projection.state).is_some_and(|level| level <= critical)
+            if self.is_critical(robot)
                 && self.dispatcher.charger_of(robot).is_none()
                 && !self.dispatcher.lacks_charger(robot)
             {
@@ -278,7 +286,9 @@ impl RollingPlan {
         let spare_before = gauge.charge - reserve(first.places[0]);
         let relies_on_failed_charger =
             |drain: &&Drain| self.failed_chargers.keys().any(|it| it.is(&plan.acts[drain.step]));
-        if drains.iter().any(relies_on_failed_charger)
+        // A planner does not know the critical level, and would put a recharge after other work, if anywhere.
+        if self.is_critical(robot)
+            || drains.iter().any(relies_on_failed_charger)
             || !drains.iter().all(|drain| gauge.follow(policy, drain, reserve))
         {
             return None;

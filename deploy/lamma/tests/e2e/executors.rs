@@ -1,5 +1,7 @@
 //! `--executor`: a program of the user's carries out the steps.
 
+mod batteries;
+
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixListener;
 use std::time::Duration;

@@ -88,6 +88,9 @@ impl Coordinator {
             ..Request::new(self.config.team.clone(), state)
         };
         let request = self.careful(request);
+        if !self.due_for_recharge().is_empty() {
+            return self.auction_recharges(request);
+        }
         if self.has_arrivals() { self.auction_arrivals(request) } else { self.start_auction(request) }
     }
 
@@ -146,6 +149,9 @@ impl Coordinator {
     }
 
     pub(crate) fn auctioned(&mut self, mut planned: Result<Box<Planned>, NoAllocation>) {
+        if self.is_recharging() {
+            return self.execute_recharges(planned);
+        }
         if self.has_arrivals() && planned.as_mut().is_ok_and(|planned| !self.adopt_arrivals(planned)) {
             return self.allocate();
         }

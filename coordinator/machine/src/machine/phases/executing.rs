@@ -138,6 +138,10 @@ impl Coordinator {
         }
         let Some(mut state) = self.expected_state() else { return false };
         self.fleet.disturbances = disturbances;
+        if self.is_recharging() {
+            // That plan is not meant to reach the goal, and a step that has become impossible is refused.
+            return false;
+        }
         if self.can_search_better(following)
             || self.would_miss_milestone(&following.plan, &following.told, &state)
         {
@@ -208,6 +212,9 @@ impl Coordinator {
     pub(crate) fn executed(&mut self) {
         if self.running_attempts().next().is_some() {
             return;
+        }
+        if self.is_recharging() {
+            return self.end_recharges();
         }
         let has_waited =
             self.mission.carried.waits.as_ref().is_some_and(|(epoch, _)| *epoch == self.fleet.epoch);

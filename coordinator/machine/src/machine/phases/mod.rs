@@ -11,5 +11,6 @@ mod executing;
 mod finished;
 mod granting;
 mod joining;
+mod recharging;
 mod reconsidering;
 mod writing;
