@@ -267,6 +267,48 @@ mod tests {
         std::fs::remove_dir_all(&folder).unwrap();
     }
 
+    #[test]
+    #[ignore = "long"]
+    fn a_robot_is_disconnected_when_its_certificate_expires() {
+        let folder = identities("expiring");
+        let (authority, issuer, _) = authority(1).unwrap();
+        let write = |name: &str, (certificate, key): (Certificate, KeyPair)| {
+            std::fs::write(folder.join(format!("{name}.pem")), certificate.pem()).unwrap();
+            std::fs::write(folder.join(format!("{name}-key.pem")), key.serialize_pem()).unwrap();
+        };
+        std::fs::write(folder.join("ca.pem"), authority.pem()).unwrap();
+        for name in [ROUTER, "simulator"] {
+            let hosts = vec!["localhost".into(), "127.0.0.1".into()];
+            write(name, super::identity(&issuer, name, hosts, 1).unwrap());
+        }
+        let router = router(&folder, &[]);
+        let mut simulator =
+            Endpoint::open(&join(&router, identity(&folder, "simulator")), Node::Simulator).unwrap();
+        let (mut brief, key) = (params("robot-1", Vec::new(), 1).unwrap(), KeyPair::generate().unwrap());
+        brief.not_after = OffsetDateTime::now_utc() + Duration::seconds(8);
+        write("robot-1", (brief.signed_by(&key, &issuer).unwrap(), key));
+        let robot = Node::Robot(AgentId(1));
+        let mut robot = Endpoint::open(&join(&router, identity(&folder, "robot-1")), robot).unwrap();
+
+        let (mut number, mut last_heard) = (0, 0);
+        while OffsetDateTime::now_utc() < brief.not_after || number < last_heard + 20 {
+            assert!(OffsetDateTime::now_utc() < brief.not_after + Duration::seconds(30), "it is still heard");
+            number += 1;
+            // Both may fail once the robot is disconnected.
+            let _ = robot.publish(Topic::Request(AgentId(1)), &request(1, number));
+            let _ = robot.wait(Some(std::time::Duration::from_millis(20)));
+            std::thread::sleep(std::time::Duration::from_millis(50));
+            simulator.receive(&mut |received| {
+                if matches!(received, Received::Message(..)) {
+                    last_heard = number;
+                }
+            });
+        }
+        assert!(last_heard > 0, "it was never heard");
+        drop((robot, simulator, router));
+        std::fs::remove_dir_all(&folder).unwrap();
+    }
+
     /// Must show: with a certificate of its own, a robot that publishes on another's topic is not heard.
     #[test]
     fn a_robot_is_heard_on_its_own_topics_alone() {

@@ -6,7 +6,7 @@ use crate::error::Failure;
 use crate::permissions::Permissions;
 
 /// The settings with which an endpoint's own text, after `#`, can switch off the check of the other side.
-const OVERRIDES: [&str; 2] = ["enable_mtls", "verify_name_on_connect"];
+const OVERRIDES: [&str; 3] = ["enable_mtls", "verify_name_on_connect", "close_link_on_expiration"];
 
 /// Refuses to listen on, or to connect to, an endpoint that leaves this host without TLS and certificates on both sides.
 pub fn check(endpoint: &str, has_identity: bool) -> Result<(), Failure> {
@@ -56,6 +56,7 @@ mod tests {
             "tcp/localhost.invalid:7447",
             "tcp/hub:7447?a=tls/127.0.0.1:1",
             "tls/0.0.0.0:7447#enable_mtls=false",
+            "tls/0.0.0.0:7447#close_link_on_expiration=false",
             "hub:7447",
         ] {
             assert!(!is_protected(open, true), "{open}");

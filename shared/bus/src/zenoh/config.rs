@@ -217,6 +217,7 @@ fn common(identity: Option<&Identity>) -> Result<Config, OpenError> {
         set(&mut config, "transport/link/tls/root_ca_certificate", identity.authority())?;
         set(&mut config, "transport/link/tls/enable_mtls", true)?;
         set(&mut config, "transport/link/tls/verify_name_on_connect", true)?;
+        set(&mut config, "transport/link/tls/close_link_on_expiration", true)?;
     }
     Ok(config)
 }
