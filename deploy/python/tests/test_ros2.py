@@ -9,6 +9,7 @@ from typing import Any
 from unittest import mock
 
 import rclpy
+from action_msgs.msg import GoalStatus
 from lamma import Unknown
 from lamma._team import command
 from rclpy.action import ActionServer, CancelResponse
@@ -35,6 +36,12 @@ class Adapter(unittest.TestCase):
         self.server.results.service_is_ready.side_effect = RuntimeError("the context is not valid")
         with self.assertRaisesRegex(Unknown, "the goal was sent"):
             self.server.perform(self.step)
+
+    def test_a_goal_that_ends_early_without_a_request_leaves_the_step_in_doubt(self) -> None:
+        for status in (GoalStatus.STATUS_ABORTED, GoalStatus.STATUS_CANCELED):
+            self.server.results.call_async.return_value.result.return_value.status = status
+            with self.assertRaisesRegex(Unknown, "halfway"):
+                self.server.perform(self.step)
 
     def test_a_respawned_server_is_asked_again(self) -> None:
         forgotten = mock.Mock(result=Fibonacci.Impl.GetResultService.Response)
@@ -80,6 +87,9 @@ class Ros2(InFolder):
         team = self.up("w", f"--executor={sys.executable} {PACKAGE}/examples/ros2/fibonacci.py")
         mission = team.submit(goal="(tote-at tote1 bay3)")
         self.loads.get(timeout=HANG).abort()
+        (robot,) = eventually(lambda: [it for it in team.status().robots if it.state == "in_doubt"])
+        self.assertTrue(self.loads.empty())
+        team.resolve(robot.attempt or "", False)
         retry = self.loads.get(timeout=HANG)
 
         def feedback_is_recorded() -> bool:

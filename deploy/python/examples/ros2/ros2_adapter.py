@@ -70,9 +70,12 @@ class Server:
             return self.outcome(step)
 
     def outcome(self, step: Step) -> bool:
+        is_stopped = False
+
         def watch() -> None:
-            if step.stop.is_set():
-                step.stop.clear()
+            nonlocal is_stopped
+            if step.stop.is_set() and not is_stopped:
+                is_stopped = True
                 cancel = self.kind.Impl.CancelGoalService.Request()
                 cancel.goal_info.goal_id = goal_id(step)
                 self.cancels.call_async(cancel)
@@ -87,8 +90,11 @@ class Server:
         if status == GoalStatus.STATUS_UNKNOWN:
             # Sending it again is no remedy: a restarted server runs the same id a second time.
             raise Unknown(f"{self.name} does not remember the goal")
+        if status == GoalStatus.STATUS_CANCELED and is_stopped:
+            raise Failed(f"{self.name} cancelled the goal")
         if status != GoalStatus.STATUS_SUCCEEDED:
-            raise Failed(f"{self.name} {'aborted' if status == GoalStatus.STATUS_ABORTED else 'cancelled'} the goal")
+            how = "aborted" if status == GoalStatus.STATUS_ABORTED else "cancelled"
+            raise Unknown(f"{self.name} {how} the goal, which may have stopped halfway")
         return True
 
 
