@@ -6,6 +6,7 @@ use lamma_pddl::ast::{Domain, Init, TypedName};
 use lamma_pddl::multi_agent::own_name;
 use lamma_pddl::suggest::did_you_mean;
 use lamma_pddl::{Formula, Name};
+use lamma_team::run::labels::WrittenNames;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::user_world::vocabulary;
 use lamma_team::run::world::World;
@@ -149,20 +150,41 @@ pub struct Search {
     offset: Option<usize>,
 }
 
+fn words(text: &str) -> Vec<&str> {
+    let words = text.split(|c: char| c.is_whitespace() || "(),".contains(c));
+    words.filter(|word| !word.is_empty() && !word.starts_with('?')).collect()
+}
+
+/// The PDDL names in a query, which may spell them as the user wrote them. The longest spelling counts.
+fn names_in(query: &str, known: &BTreeSet<&Name>, written: &WrittenNames) -> BTreeSet<Name> {
+    let folded = |words: &[&str]| Vec::from_iter(words.iter().map(|word| word.to_lowercase()));
+    let spelling = |name: &Name| folded(&words(written.name(name.as_str())));
+    let spellings = BTreeMap::from_iter(known.iter().map(|name| (spelling(name), *name)));
+    let (query, mut names, mut at) = (words(query), BTreeSet::new(), 0);
+    let lower = folded(&query);
+    while let Some(word) = query.get(at).map(Name::new) {
+        let shortest = if known.contains(&word) { 2 } else { 1 };
+        let fits = spellings.iter().filter(|(it, _)| it.len() >= shortest && lower[at..].starts_with(it));
+        // Of spellings that begin alike, the longer one is sorted later.
+        let (length, name) =
+            fits.map(|(it, name)| (it.len(), (*name).clone())).next_back().unwrap_or((1, word));
+        names.insert(name);
+        at += length;
+    }
+    names
+}
+
 pub fn search(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
     let Search { query, offset } = call.parse()?;
     let snapshot = subject.snapshot()?;
     let contents = Contents::of(&snapshot.spec)?;
-    let words = query.split(|c: char| c.is_whitespace() || "(),".contains(c));
-    let wanted =
-        BTreeSet::from_iter(words.filter(|word| !word.is_empty() && !word.starts_with('?')).map(Name::new));
-
     let domain = &contents.domain;
     let signatures = domain.predicates.iter().chain(&domain.functions).map(|signature| &signature.name);
     let root = Name::new("object");
     let types = domain.types.iter().flat_map(|kind| kind.types.iter().chain([&kind.name])).chain([&root]);
     let known =
         BTreeSet::from_iter(signatures.chain(types).chain(contents.objects.iter().map(|it| &it.name)));
+    let wanted = names_in(&query, &known, &WrittenNames::of(&snapshot.spec.source));
     if let Some(unknown) = wanted.iter().find(|name| !known.contains(name)) {
         let hint = did_you_mean(unknown.as_str(), known, "use the names that `describe_world` returns");
         return Err(Rejection::NotFound(format!("this world has nothing named `{unknown}`; {hint}")).into());

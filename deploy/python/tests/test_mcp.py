@@ -153,6 +153,20 @@ class Tools(InFolder):
         asyncio.run(act(Agent("--world=w")))
         self.assertEqual([path.name for path in Path().iterdir()], ["w"])
 
+    def test_a_search_takes_names_as_the_user_wrote_them(self) -> None:
+        site = 'places = { "Łódź (north)" = [0, 0], "Łódź" = [9, 0] }\nrobots."Jürgen II".at = "Łódź (north)"'
+        Path("site.toml").write_text(f'{site}\njobs."sweep yard" = {{ at = "Łódź", takes = 1 }}')
+        command("new", "--world=w", "--site=site.toml")
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                for written, own in ("łódź (North), Jürgen II", "lodz-north jurgen-ii"), ("Łódź", "lodz"):
+                    found = await agent.call("search_world", query=written)
+                    self.assertTrue(found["matches"])
+                    self.assertEqual(found, await agent.call("search_world", query=own))
+
+        asyncio.run(act(Agent("--world=w")))
+
     def test_a_plan_starts_from_a_team_that_has_changed_and_is_moving(self) -> None:
         yard, may_end = Yard({"c1": "p0"}, {"b1": "p1", "b2": "p2"}), threading.Event()
         yard.before = lambda _: may_end.wait(HANG)
