@@ -14,7 +14,25 @@ const HANGING: usize = 9;
 
 /// Prints a line. A reader that has gone has seen what it wanted.
 pub fn say(line: impl Display) {
-    let _ = writeln!(anstream::stdout(), "{line}");
+    print_line(line);
+}
+
+/// As [`say`]. False if nobody reads any more.
+pub fn print_line(line: impl Display) -> bool {
+    writeln!(anstream::stdout(), "{}", without_high_controls(&line.to_string())).is_ok()
+}
+
+/// JSON escapes the control characters below the space only, although terminals obey DEL and the C1 controls too. These
+/// are escaped here as JSON would do it, so that programs read the same text.
+fn without_high_controls(text: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for letter in text.chars() {
+        match letter {
+            '\u{7f}'..='\u{9f}' => escaped += &format!("\\u{:04x}", u32::from(letter)),
+            _ => escaped.push(letter),
+        }
+    }
+    escaped
 }
 
 /// Prints prose. On a terminal, long lines break between words.

@@ -1,7 +1,6 @@
 //! The commands that send a request to a standing team's control socket and print its answer: `lamma submit`, `status`,
 //! `down` and the others.
 
-use std::io::Write;
 use std::time::{Duration, Instant};
 
 use lamma_team::error::Failure;
@@ -17,7 +16,7 @@ use serde_json::json;
 
 use super::answer;
 use crate::cli::{ClientCommand, Format, RuleCommand, StepOutcome, SubmitArgs};
-use crate::out::{padded, say};
+use crate::out::{padded, print_line, say};
 
 /// The most finished missions that `lamma status` lists as text.
 const RECENT: usize = 20;
@@ -129,7 +128,7 @@ fn events(client: &mut Client, mut after: Option<u64>, follow: bool) -> Result<u
         for event in &events {
             let line = serde_json::to_string(event).map_err(Failure::fault)?;
             // The pipe is closed. Without this check, `--follow` would go on for ever.
-            if writeln!(std::io::stdout(), "{line}").is_err() {
+            if !print_line(line) {
                 return Ok(exit::SUCCESS);
             }
         }

@@ -1,6 +1,5 @@
 //! `lamma logs`: what has happened in a run, and what its processes say.
 
-use std::io::Write;
 use std::time::Duration;
 
 use anstyle::{AnsiColor, Style};
@@ -12,6 +11,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 
 use crate::cli::{Format, LogsArgs};
+use crate::out::print_line;
 
 const DIM: Style = Style::new().dimmed();
 const BAD: Style = AnsiColor::Yellow.on_default().bold();
@@ -40,11 +40,8 @@ pub fn logs(args: &LogsArgs) -> Result<u8, Failure> {
     said.retain(wanted);
     said.drain(..said.len().saturating_sub(args.tail.unwrap_or(usize::MAX)));
     loop {
-        let mut out = anstream::stdout().lock();
         // A reader that has gone has seen what it wanted.
-        if !said.iter().all(|said| writeln!(out, "{}", line(said, args.format, width)).is_ok())
-            || out.flush().is_err()
-        {
+        if !said.iter().all(|said| print_line(line(said, args.format, width))) {
             return Ok(exit::SUCCESS);
         }
         let last = !journal.goes_on();

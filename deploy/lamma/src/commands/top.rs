@@ -17,6 +17,7 @@ use rustix::termios::tcgetwinsize;
 
 use super::client::{describe_alarm, describe_overload, details_of};
 use crate::cli::{Format, TopArgs};
+use crate::out::print_line;
 
 const HEAD: Style = Style::new().bold();
 const BUSY: Style = AnsiColor::Green.on_default();
@@ -80,7 +81,7 @@ fn show(team: &Team, status: &Answer, format: Format, height: &mut usize) -> boo
             overload: status.overload.as_ref(),
         })
         .unwrap_or_default();
-        return writeln!(out, "{json}").is_ok();
+        return print_line(json);
     }
     let size = std::io::stdout().is_terminal().then(|| tcgetwinsize(rustix::stdio::stdout()).ok()).flatten();
     let mut lines = table(team, status, size.map_or(usize::MAX, |size| usize::from(size.ws_col).max(40)));

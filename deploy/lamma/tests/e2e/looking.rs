@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::json as value;
 
+use crate::team::Team;
 use crate::tools::{Folder, json, output};
 
 fn text(folder: &Folder, args: &[&str]) -> String {
@@ -140,5 +141,18 @@ fn a_wrong_team_is_told_with_place_and_cure() {
         let text = String::from_utf8_lossy(&out.stderr);
         assert_eq!(out.status.code(), Some(20), "{team:?}: {text}");
         says.iter().for_each(|says| assert!(text.contains(says), "{team:?}: {says} is not in: {text}"));
+    }
+}
+
+#[test]
+fn json_has_no_control_character_that_a_terminal_obeys() {
+    let folder = Folder::new("controls");
+    text(&folder, &["new", "--world=w", "--robots=1"]);
+    let _team = Team::up(&folder, &["--world=w"]);
+    output(&folder, &["submit", "Bring tote1 to bay3 \u{9b}2J\u{7f}", "--run=run"]);
+    for command in ["events --run=run", "logs run --format=json", "status --run=run --format=json"] {
+        let printed = text(&folder, &Vec::from_iter(command.split(' ')));
+        assert!(printed.contains(r"bay3 \u009b2J\u007f"), "{command}: {printed}");
+        assert!(!printed.contains(['\u{9b}', '\u{7f}']), "{command}: {printed}");
     }
 }
