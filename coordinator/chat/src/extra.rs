@@ -5,6 +5,8 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use crate::secret::secret_field;
+
 /// The fields on which the client's checks, budgets and cassettes rely, each with the option that sets it.
 const RESERVED: [(&str, Option<&str>); 7] = [
     ("model", Some("--lm-model")),
@@ -48,6 +50,13 @@ impl FromStr for Extra {
     fn from_str(text: &str) -> Result<Extra, String> {
         let fields: Map<String, Value> = serde_json::from_str(text)
             .map_err(|error| format!(r#"expected a JSON object, such as '{{"top_p": 0.9}}' ({error})"#))?;
+        if let Some(name) = fields.iter().find_map(|(name, value)| secret_field(name, value)) {
+            return Err(format!(
+                "`{}` holds a key or password, which would be stored in run folders, reports and cassettes: put the key \
+                 in OPENAI_API_KEY, or in the server's own configuration",
+                name.escape_debug()
+            ));
+        }
         for (name, option) in RESERVED {
             if fields.contains_key(name) {
                 let cure = option.map_or("remove it".to_owned(), |option| format!("use {option}"));

@@ -3,6 +3,7 @@
 use clap::Args;
 
 use super::choice::{Format, seconds};
+use super::values;
 
 // See `Command::Clean`.
 #[derive(Debug, Args)]
@@ -25,7 +26,7 @@ pub struct DoctorArgs {
     #[arg(long, requires = "lm")]
     pub lm_model: Option<String>,
     /// JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
-    #[arg(long, value_name = "JSON", requires = "lm")]
+    #[arg(long, value_name = "JSON", value_parser = values::ExtraFields, requires = "lm")]
     pub lm_extra: Option<lamma_lm::Extra>,
     /// Timeout for the test prompt. Each sentence may take ten times as long.
     #[arg(long, value_name = "SECONDS", default_value_t = 60.0, value_parser = seconds)]

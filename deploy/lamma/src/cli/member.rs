@@ -203,7 +203,7 @@ pub struct NewArgs {
     #[arg(long, requires = "drafting")]
     pub lm_model: Option<String>,
     /// With --describe or --phrases: JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
-    #[arg(long, value_name = "JSON", requires = "drafting")]
+    #[arg(long, value_name = "JSON", value_parser = values::ExtraFields, requires = "drafting")]
     pub lm_extra: Option<lamma_lm::Extra>,
     /// Number of robots in the world [default: 4; for a site layout, the number of its vehicles, or else up to 4].
     #[arg(long, value_name = "N", requires = "world")]

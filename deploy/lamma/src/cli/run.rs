@@ -141,7 +141,7 @@ pub struct CommonArgs {
     #[arg(long, value_name = "NUMBER", value_parser = values::temperature, help_heading = "Language model")]
     pub lm_temperature: Option<f64>,
     /// JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
-    #[arg(long, value_name = "JSON", help_heading = "Language model")]
+    #[arg(long, value_name = "JSON", value_parser = values::ExtraFields, help_heading = "Language model")]
     pub lm_extra: Option<lamma_lm::Extra>,
     /// Maximum number of input and output tokens for all tasks together. Tasks that exceed the budget count as
     /// unanswered.

@@ -9,7 +9,7 @@ use clap::{Arg, Command};
 use lamma_experiments::bench::method::MethodKind;
 #[cfg(feature = "experiments")]
 use lamma_experiments::scale::member::RallyRole;
-use lamma_lm::has_secret;
+use lamma_lm::{Extra, has_secret};
 use lamma_report::export::ExportTo;
 use lamma_report::look::wording::Level;
 use lamma_team::Transport;
@@ -115,6 +115,20 @@ impl TypedValueParser for PublicUrl {
             return Err(clap::Error::raw(ErrorKind::ValueValidation, why));
         }
         Ok(url)
+    }
+}
+
+/// Parses `--lm-extra`. Its errors do not repeat the value, which may hold a key.
+#[derive(Clone)]
+pub struct ExtraFields;
+
+impl TypedValueParser for ExtraFields {
+    type Value = Extra;
+
+    fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<Extra, clap::Error> {
+        let text = StringValueParser::new().parse_ref(command, arg, value)?;
+        text.parse()
+            .map_err(|why| clap::Error::raw(ErrorKind::ValueValidation, format!("--lm-extra: {why}\n")))
     }
 }
 
