@@ -87,8 +87,19 @@ impl Options {
     pub fn model_name(&self) -> Option<String> {
         self.model.clone().or_else(|| variable("LAMMA_LM_MODEL"))
     }
+
+    /// Asks the server for the name of its only model.
+    pub fn only_model(&self) -> Result<String, LmError> {
+        let why = match lamma_chat::models::models(&self.endpoint(), &self.key_variable, self.insecure) {
+            Ok(mut names) if names.len() == 1 => return Ok(names.remove(0)),
+            Ok(names) => format!("the server lists {} models", names.len()),
+            Err(why) => format!("the server's list of models cannot be read ({why})"),
+        };
+        Err(LmError::Configuration(format!("no model specified, and {why}: {NAME_A_MODEL}")))
+    }
 }
 
+const NAME_A_MODEL: &str = "pass --lm-model, or set LAMMA_LM_MODEL";
 const OPENAI: &str = "https://api.openai.com/v1";
 
 /// The model that `--lm` names.
@@ -97,7 +108,7 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
     match spec.split_once(':') {
         None if spec == "offline" => Ok(Box::new(offline)),
         None if spec == "openai" => {
-            Ok(backed(chat(http(options)?, &named(options), prompts(options)?)?, offline, options))
+            Ok(backed(chat(http(options)?, &named(options)?, prompts(options)?)?, offline, options))
         }
         Some(("record", file)) if !file.is_empty() => {
             let prompts = prompts(options)?;
@@ -105,7 +116,7 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
                 LmError::Configuration(format!("--lm record: cannot write {file}: {error}"))
             })?;
             let record = record.of_prompts(prompts.version()).of_profile(prompts.profile.stored());
-            Ok(backed(chat(record, &named(options), prompts)?, offline, options))
+            Ok(backed(chat(record, &named(options)?, prompts)?, offline, options))
         }
         Some(("replay", file)) if !file.is_empty() => {
             let replay = Replay::read(Path::new(file))
@@ -131,12 +142,9 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
 }
 
 /// The options with the server's only model, if they name none.
-fn named(options: &Options) -> Options {
-    let only = || {
-        let listed = lamma_chat::models::models(&options.endpoint(), &options.key_variable, options.insecure);
-        <[String; 1]>::try_from(listed.ok()?).ok().map(|[name]| name)
-    };
-    Options { model: options.model_name().or_else(only), ..options.clone() }
+fn named(options: &Options) -> Result<Options, LmError> {
+    let model = options.model_name().map_or_else(|| options.only_model(), Ok)?;
+    Ok(Options { model: Some(model), ..options.clone() })
 }
 
 /// The questions, with the user's own in place of the built-in ones.
@@ -208,9 +216,9 @@ pub(crate) fn chat<T: crate::chat::Transport>(
     options: &Options,
     prompts: Prompts,
 ) -> Result<ChatModel<T>, LmError> {
-    let model = options.model_name().ok_or_else(|| {
-        LmError::Configuration("no model specified, and the server does not list exactly one: pass --lm-model, or set LAMMA_LM_MODEL".to_owned())
-    })?;
+    let model = options
+        .model_name()
+        .ok_or_else(|| LmError::Configuration(format!("no model specified: {NAME_A_MODEL}")))?;
     let mut model = ChatModel::new(transport, model, options.repairs, options.seed, prompts)
         .worded(options.wording)
         .with_longest(options.longest)
