@@ -71,6 +71,7 @@ pub fn launch(
 ) -> Result<Launched, Failure> {
     let start = Instant::now();
     spec.lm.account = Some(ModelUsage::begin(folder));
+    spec.lm.note_listed_model();
     spec.options.coordinator.repeat_ms = repeat_ms(&spec, bus);
     spec.write(folder, &world)?;
     let spec = Arc::new(spec);

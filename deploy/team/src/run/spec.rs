@@ -24,6 +24,7 @@ use crate::executor::{Endpoint, Executors, Site};
 use crate::fault::grammar::Fault;
 use crate::fault::{bus_faults, capability};
 use crate::own_methods;
+use crate::permissions::Permissions;
 use crate::run::events::{self, ScriptLine};
 use crate::run::model_usage::Price;
 use crate::run::world::{Task, World, WorldSource};
@@ -111,6 +112,9 @@ pub struct LmSpec {
     pub url: Option<String>,
     /// Model name.
     pub model: Option<String>,
+    /// The server's only model when the team was started. A process that restarts does not need the server to know it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub listed_model: Option<String>,
     /// A file that adds to the embedded lexicon.
     #[serde(default)]
     pub lexicon: Option<PathBuf>,
@@ -150,6 +154,25 @@ impl LmSpec {
     /// Whether it is the embedded default as it comes.
     pub fn is_built_in(&self) -> bool {
         self.spec == "offline" && self.lexicon.is_none()
+    }
+
+    /// Whether a server answers for it.
+    pub fn is_served(&self) -> bool {
+        self.spec == "openai" || self.spec.starts_with("record:")
+    }
+
+    /// Asks the server for its only model, if none is named. If it cannot tell, the last answer stays. Without one, the
+    /// process that needs the model reports why.
+    pub(crate) fn note_listed_model(&mut self) {
+        let (base_url, model, insecure) =
+            (self.url.clone(), self.model.clone(), Permissions::current().insecure);
+        let options = lamma_lm::Options { base_url, model, insecure, ..Default::default() };
+        if self.is_served()
+            && options.model_name().is_none()
+            && let Ok(name) = options.only_model()
+        {
+            self.listed_model = Some(name);
+        }
     }
 }
 

@@ -25,7 +25,7 @@ use lamma_standing::{IDLE_ROBOT, IdleRule, Rules, SPOKEN_UNIT, Standing, Standin
 use lamma_world::{idle, time_unit};
 
 use super::folder::TeamDir;
-use super::models::{Models, is_served, parallel_readings};
+use super::models::{Models, parallel_readings};
 use super::port::{ControlPort, Present};
 use crate::error::Failure;
 use crate::record::recorded;
@@ -57,7 +57,7 @@ pub fn coordinate(
     let present = Present::default();
     let decomposer = Decomposer::new(spec, team.path(), world, present.clone())?;
     let rules = Rules {
-        has_slow_model: is_served(&spec.lm),
+        has_slow_model: spec.lm.is_served(),
         parallel_readings: parallel_readings(&spec.lm),
         reconsiders: spec.method.refinements > 0 && !matches!(*decomposer.world, World::Household(_)),
         ..decomposer.user_world.as_ref().map(rules).unwrap_or_default()

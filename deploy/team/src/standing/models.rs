@@ -14,14 +14,9 @@ use crate::run::spec::LmSpec;
 /// Instructions that a chat service reads at once. More would shorten a burst, and meet a service's rate limit sooner.
 const PARALLEL_READINGS: usize = 16;
 
-/// Whether answers come from a server, and so may take long.
-pub(super) fn is_served(lm: &LmSpec) -> bool {
-    lm.spec == "openai" || lm.spec.starts_with("record:")
-}
-
 /// How many instructions are read at once. A budget of tokens can be kept only if each request knows what the others cost.
 pub(super) fn parallel_readings(lm: &LmSpec) -> usize {
-    if is_served(lm) && lm.budget.is_none() { PARALLEL_READINGS } else { 1 }
+    if lm.is_served() && lm.budget.is_none() { PARALLEL_READINGS } else { 1 }
 }
 
 type MakeModel = dyn Fn() -> Result<Box<dyn LanguageModel>, Failure> + Send + Sync;

@@ -3,7 +3,6 @@
 use lamma_vda5050::{EnvironmentError, Login};
 
 use super::folder::TeamDir;
-use super::models::is_served;
 use crate::error::Failure;
 use crate::executor::Endpoint;
 use crate::permissions::Permissions;
@@ -43,7 +42,7 @@ pub(super) fn check_secrets(team: &TeamDir) -> Result<(), Failure> {
         return Ok(());
     }
     let spec = RunSpec::read(team.path())?;
-    if is_served(&spec.lm) {
+    if spec.lm.is_served() {
         let options = lamma_lm::Options { base_url: spec.lm.url.clone(), ..Default::default() };
         options.check_exposure().map_err(Failure::bad_input)?;
     }

@@ -71,6 +71,7 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
         }
         team.write_manifest(&manifest)?;
     }
+    spec.lm.note_listed_model();
     if json!(spec) != json!(written) {
         write_spec(folder, &spec)?;
     }
@@ -188,7 +189,7 @@ pub fn has_real_robots_of(team: &TeamDir, asked: &RunSpec) -> bool {
 /// A spec without what creating a team fills in, and without what its world's files decide.
 fn settings(spec: &RunSpec) -> Value {
     let mut spec = RunSpec { id: String::new(), back_ms: None, ..spec.clone() };
-    spec.lm.account = None;
+    (spec.lm.account, spec.lm.listed_model) = (None, None);
     spec.options.robot_slots = None;
     spec.options.coordinator.choice_ms = None;
     if let WorldSource::Pddl(files) = &mut spec.source {

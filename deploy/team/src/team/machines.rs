@@ -570,7 +570,7 @@ fn makespan_limits(spec: &RunSpec, household: bool) -> MakespanLimits {
 /// The language model of the run. Its key, if it needs one, comes from the environment alone.
 pub fn language_model(lm: &LmSpec, seed: u64) -> Result<Box<dyn LanguageModel>, Failure> {
     let defaults = lamma_lm::Options::default();
-    let options = lamma_lm::Options {
+    let mut options = lamma_lm::Options {
         base_url: lm.url.clone(),
         model: lm.model.clone(),
         seed,
@@ -585,6 +585,9 @@ pub fn language_model(lm: &LmSpec, seed: u64) -> Result<Box<dyn LanguageModel>, 
         insecure: Permissions::current().insecure,
         ..defaults
     };
+    if lm.is_served() {
+        options.model = options.model_name().or_else(|| lm.listed_model.clone());
+    }
     let mut model = lamma_lm::from_spec(&lm.spec, &options).map_err(Failure::bad_input)?;
     if lm.longest.is_none() {
         model.adjust(Setting::LongerAnswers);

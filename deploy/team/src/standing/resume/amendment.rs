@@ -67,7 +67,10 @@ pub fn amend(team: &TeamDir, asked: &RunSpec, plain: &RunSpec) -> Result<Amendme
             changed.push(key);
         }
     }
-    let spec: RunSpec = serde_json::from_value(stored).map_err(Failure::fault)?;
+    let mut spec: RunSpec = serde_json::from_value(stored).map_err(Failure::fault)?;
+    if spec.lm.url != own.lm.url {
+        spec.lm.listed_model = None;
+    }
     spec.faults()?;
     Ok(Amendment { spec, changed, kept })
 }
