@@ -7,7 +7,6 @@ use std::time::Instant;
 use lamma_bus::process::cpu_time;
 use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_protocol::Node;
-use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::launch::{Launched, launch};
@@ -16,6 +15,7 @@ use lamma_team::run::folder::claim;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::watch::Watcher;
+use lamma_team::{Transport, exit};
 use serde::{Deserialize, Serialize};
 
 use super::orphans;
@@ -40,7 +40,7 @@ pub struct Measured {
     pub cost: Cost,
 }
 
-/// Runs the spec in `folder`.
+/// Runs the spec in `folder`. A run that is refused as bad input has no result, so its refusal is the error.
 pub fn measured(
     spec: RunSpec,
     world: Arc<World>,
@@ -56,6 +56,9 @@ pub fn measured(
     let launched = launch(spec, world, bus, folder, watcher);
     let wall = began.elapsed();
     orphans::reap();
+    if let Err(refusal @ Failure { code: exit::BAD_INPUT, .. }) = launched {
+        return Err(refusal);
+    }
     let cpu = cpu_time().saturating_sub(cpu_before);
     let messages = |node| Usage::read(folder, node).map(|usage| usage.messages);
     let cost = Cost {

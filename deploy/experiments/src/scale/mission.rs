@@ -11,12 +11,13 @@ use lamma_planning::mission::result::{Deviation, OutcomeKind};
 use lamma_plot::{Axes, Chart, ErrorBar, Series};
 use lamma_protocol::Node;
 use lamma_protocol::message::{Event, EventKind};
+use lamma_team::Transport;
 use lamma_team::error::Failure;
+use lamma_team::job_totals::JobTotals;
 use lamma_team::record::ProcessRecord;
 use lamma_team::run::artefacts::Usage;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::watch::Watcher;
-use lamma_team::{Transport, exit};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -56,6 +57,12 @@ pub struct Sample {
     world: Option<String>,
     #[serde(default)]
     deviations: Vec<Deviation>,
+    /// None if the result lists no jobs.
+    jobs_done: Option<usize>,
+    job_share: Option<f64>,
+    /// None without rewards.
+    reward: Option<f64>,
+    reward_share: Option<f64>,
 }
 
 impl RunRecord for Sample {
@@ -91,8 +98,31 @@ const FIGURES: [Figure; 8] = [
     }),
 ];
 
+/// How much of the work was done. A run succeeds without its optional jobs, and is the shorter for it.
+const WORK: [Figure; 4] = [
+    (Measure::of_completed("jobs_done"), "jobs done", 1, |run| Some(run.jobs_done? as f64)),
+    (Measure::of_completed("job_share"), "share of jobs", 2, |run| run.job_share),
+    (Measure::of_completed("reward"), "reward", 1, |run| run.reward),
+    (Measure::of_completed("reward_share"), "share of reward", 2, |run| run.reward_share),
+];
+
 /// The figures that are not plotted.
-const ONLY_IN_TABLES: [&str; 2] = ["start_s", "cpu_s"];
+const ONLY_IN_TABLES: [&str; 4] = ["start_s", "cpu_s", "jobs_done", "reward"];
+
+/// Whether a run has succeeded without doing every job.
+fn has_left_jobs(samples: &[Sample]) -> bool {
+    samples.iter().any(|run| run.outcome == OutcomeKind::Success && run.job_share.is_some_and(|it| it < 1.0))
+}
+
+/// The figures of the table and the plot. Where the work may differ between runs, it stands beside the makespan.
+fn shown_figures(samples: &[Sample]) -> Vec<Figure> {
+    let mut figures = FIGURES.to_vec();
+    if has_left_jobs(samples) || samples.iter().any(|run| run.reward.is_some()) {
+        let is_known = |(.., of): &Figure| samples.iter().any(|run| of(run).is_some());
+        figures.splice(2..2, WORK.into_iter().filter(is_known));
+    }
+    figures
+}
 
 /// Notes when the launcher hears of the first step, and the memory of the launcher and the robots.
 #[derive(Default)]
@@ -147,13 +177,12 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
     let spec = RunSpec { id: format!("scale-{}-{agents}-{seed}", std::process::id()), ..spec };
     let (start, mut observer) = (Instant::now(), Observer::default());
     let Measured { launched, cost } = measured(spec, world, bus, folder, &mut observer)?;
-    let result = match launched {
-        Err(failure) if failure.code == exit::BAD_INPUT => return Err(failure),
-        // The size at which the host keeps giving out is worth a row.
-        launched => result_of(launched),
-    };
+    // The size at which the host keeps giving out is worth a row.
+    let result = result_of(launched);
     let [coordinator, simulator] = [Node::Coordinator, Node::Simulator].map(|node| Usage::read(folder, node));
     let peak_kib = |usage: Option<Usage>| Some(usage?.peak_kib? as f64);
+    let jobs = Some(JobTotals::of(&result.jobs)).filter(|jobs| jobs.total > 0);
+    let reward = jobs.and_then(|jobs| jobs.reward);
     let sample = Sample {
         agents,
         seed,
@@ -169,6 +198,10 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
         reason: result.reason,
         deviations: result.deviations,
         world: Some(format!("{fingerprint:016x}")),
+        jobs_done: jobs.map(|jobs| jobs.done),
+        job_share: jobs.map(|jobs| jobs.done as f64 / jobs.total as f64),
+        reward: reward.map(|reward| reward.collected),
+        reward_share: reward.filter(|it| it.offered > 0.0).map(|it| it.collected / it.offered),
     };
     Ok(Sample { makespan: sample.makespan.filter(|_| sample.is_priced()), ..sample })
 }
@@ -188,9 +221,9 @@ fn run_table(samples: &[Sample]) -> (RunTable, Vec<u16>) {
                 case: world.unwrap_or(sample.seed),
                 is_completed,
             };
-            let figures = FIGURES.map(|(measure, .., of)| (measure.key, json!(of(sample))));
-            let fields = [("outcome", json!(sample.outcome))].into_iter().chain(figures);
-            table.push(run, fields.chain([deviations::field(&sample.deviations)]));
+            let field = |(measure, .., of): Figure| (measure.key, json!(of(sample)));
+            let fields = [("outcome", json!(sample.outcome))].into_iter().chain(FIGURES.map(field));
+            table.push(run, fields.chain([deviations::field(&sample.deviations)]).chain(WORK.map(field)));
         }
     }
     (table, sizes)
@@ -207,7 +240,7 @@ pub fn levels(samples: &[Sample]) -> Value {
     let level = |(index, agents): (usize, &u16)| {
         let completed = table.completed(&[index]);
         let mut level = json!({ "agents": agents, "runs": completed.of, "succeeded": completed.did });
-        for (measure, ..) in FIGURES {
+        for (measure, ..) in FIGURES.into_iter().chain(WORK) {
             level[measure.key] = json!(Mean::of(table.sample(&[index], measure)));
         }
         level
@@ -217,45 +250,51 @@ pub fn levels(samples: &[Sample]) -> Value {
 
 /// A row for each size.
 pub fn table(samples: &[Sample], title: String) -> Table {
-    let (table, sizes) = run_table(samples);
+    let ((table, sizes), figures) = (run_table(samples), shown_figures(samples));
     let row = |(index, agents): (usize, &u16)| {
         let completed = table.completed(&[index]);
-        let means = FIGURES
-            .map(|(measure, _, digits, _)| Mean::text(Mean::of(table.sample(&[index], measure)), digits));
+        let means = figures
+            .iter()
+            .map(|&(measure, _, digits, _)| Mean::text(Mean::of(table.sample(&[index], measure)), digits));
         [agents.to_string(), format!("{}/{}", completed.did, completed.of)].into_iter().chain(means).collect()
     };
-    let mut by_size =
-        Table {
-            title,
-            heads: ["robots", "succeeded"].into_iter().chain(FIGURES.map(|(_, head, ..)| head)).collect(),
-            rows: sizes.iter().enumerate().map(row).collect(),
-            notes: vec![
+    let mut by_size = Table {
+        title,
+        heads: ["robots", "succeeded"].into_iter().chain(figures.iter().map(|(_, head, ..)| *head)).collect(),
+        rows: sizes.iter().enumerate().map(row).collect(),
+        notes: vec![
             "values are means over the successful runs, with 95 % intervals; first step: time since the \
-             processes were launched".into(),
+             processes were launched"
+                .into(),
             "messages: published and received by the coordinator and the simulator; MiB: peak resident \
-             memory; CPU: total for all processes".into(),
+             memory; CPU: total for all processes"
+                .into(),
             "memory: peak resident memory of the coordinator and the simulator, plus the proportional set \
-             size and page tables of the other processes".into(),
+             size and page tables of the other processes"
+                .into(),
         ],
-            ..Table::default()
-        };
+        ..Table::default()
+    };
+    if has_left_jobs(samples) {
+        by_size
+            .notes
+            .insert(0, "some runs left jobs out: compare makespans only where the same work was done".into());
+    }
     DeviationCounts::of(samples.iter().map(|sample| ("", sample.deviations()))).mark(&mut by_size);
     by_size
 }
 
 /// A line for each run.
 pub fn csv(samples: &[Sample], partial: bool) -> String {
+    let figures = [FIGURES.as_slice(), &WORK].concat();
     let row = |run: &Sample| {
         [json!(run.agents), json!(run.seed), json!(run.outcome)]
             .into_iter()
-            .chain(FIGURES.map(|(.., of)| json!(of(run))))
+            .chain(figures.iter().map(|(.., of)| json!(of(run))))
             .collect()
     };
-    table::csv(
-        &format!("agents,seed,outcome,{}", FIGURES.map(|(measure, ..)| measure.key).join(",")),
-        samples.iter().map(row),
-        partial,
-    )
+    let keys = Vec::from_iter(figures.iter().map(|(measure, ..)| measure.key));
+    table::csv(&format!("agents,seed,outcome,{}", keys.join(",")), samples.iter().map(row), partial)
 }
 
 /// The means over the team's size, with error bars.
@@ -263,8 +302,10 @@ pub fn svg(samples: &[Sample], partial: bool) -> String {
     let name = if partial { "mean, 95 % interval (PARTIAL)" } else { "mean, 95 % interval" };
     let (mut charts, mut bars) = (Vec::new(), Vec::new());
     let (table, sizes) = run_table(samples);
-    for (chart, (measure, title, ..)) in
-        FIGURES.into_iter().filter(|(measure, ..)| !ONLY_IN_TABLES.contains(&measure.key)).enumerate()
+    for (chart, (measure, title, ..)) in shown_figures(samples)
+        .into_iter()
+        .filter(|(measure, ..)| !ONLY_IN_TABLES.contains(&measure.key))
+        .enumerate()
     {
         let mean = |(index, agents): (usize, &u16)| {
             Some((f64::from(*agents), Mean::of(table.sample(&[index], measure))?))

@@ -54,6 +54,35 @@ fn a_large_team_in_workers_has_its_costs_for_each_robot_measured() {
     assert!(mean("kib_per_robot") * 120.0 > mean("coordinator_mib") * 1024.0, "{result:#}");
 }
 
+/// The drone alone succeeds sooner than the two, since it treats nobody.
+#[test]
+fn a_team_that_does_less_work_is_shown_to_collect_less() {
+    let folder = Folder::new("scale-rewards");
+    folder.file(
+        "site.toml",
+        r#"places = { base = [0, 0], hill = [10, 0] }
+        [robots]
+        drone = { at = "base", skills = ["survey"] }
+        medic = { at = "base", skills = ["treat"] }
+        [jobs]
+        "survey slope" = { at = "hill", takes = 1, reward = 1 }
+        "treat victim" = { at = "hill", takes = 60, reward = 3 }"#,
+    );
+    let made = output(&folder, &["new", "--world=w", "--site=site.toml"]);
+    assert!(made.status.success(), "{made:?}");
+    let out = output(&folder, &["scale", "--world=w", "--agents=1,2", "--repeats=1", "--out=out"]);
+    let printed = String::from_utf8_lossy(&out.stdout);
+    assert!(printed.contains("share of reward") && printed.contains("left jobs out"), "{out:?}");
+    assert!(output(&folder, &["report", "out"]).status.success());
+    let read = |file: &str| std::fs::read_to_string(folder.0.join("out").join(file)).unwrap();
+    assert!(read("scale.svg").contains("share of reward") && read("report.html").contains("Share of reward"));
+    for file in ["results.csv", "runs.csv"] {
+        let last_four = |line: &str| Vec::from_iter(line.rsplit(',').take(4).map(|it| it.parse().unwrap()));
+        let work: Vec<Vec<f64>> = read(file).lines().skip(1).map(last_four).collect();
+        assert_eq!(work, [[0.25, 1.0, 0.5, 1.0], [1.0, 4.0, 1.0, 2.0]], "{file}");
+    }
+}
+
 /// The same household run with all robots in two processes: the same plan, whoever hosts the robots.
 #[test]
 #[ignore = "long"]
