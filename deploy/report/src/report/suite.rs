@@ -303,20 +303,23 @@ fn fault_summaries(results: &Value, timings: &Value) -> Vec<Summary> {
 
 /// `lamma scale` with a task.
 fn missions(results: &Value, reports: &Reports) -> Suite {
-    let keys =
-        ["first_step_s", "makespan", "messages", "coordinator_mib", "cpu_ms_per_robot", "kib_per_robot"];
-    let heads = [
-        "First step, s",
-        "Makespan",
-        "Messages",
-        "Coordinator, MiB",
-        "CPU per robot, ms",
-        "Memory per robot, KiB",
+    let mut figures = vec![
+        ("first_step_s", "First step, s", 2),
+        ("makespan", "Makespan", 1),
+        ("job_share", "Share of jobs", 2),
+        ("reward_share", "Share of reward", 2),
+        ("messages", "Messages", 0),
+        ("coordinator_mib", "Coordinator, MiB", 1),
+        ("cpu_ms_per_robot", "CPU per robot, ms", 2),
+        ("kib_per_robot", "Memory per robot, KiB", 0),
     ];
+    let falls_short = |key| list(&results["samples"]).any(|run| run[key].as_f64().is_some_and(|it| it < 1.0));
+    figures.retain(|&(key, ..)| !key.ends_with("_share") || falls_short(key));
+    let (keys, heads): (Vec<_>, Vec<_>) = figures.iter().map(|&(key, head, _)| (key, head)).unzip();
     let columns = [&["Run", "Robots", "Outcome"], heads.as_slice(), &["Reason for failure"]].concat();
     let cells = [&["run_dir", "agents", "outcome"], keys.as_slice(), &["reason"]].concat();
     let level = |level: &Value| {
-        let means = keys.iter().zip([2, 1, 0, 1, 2, 0]).map(|(key, digits)| mean(&level[key], digits, false));
+        let means = figures.iter().map(|&(key, _, digits)| mean(&level[key], digits, false));
         [level["agents"].clone(), json!(format!("{}/{}", level["succeeded"], level["runs"]))]
             .into_iter()
             .chain(means)
