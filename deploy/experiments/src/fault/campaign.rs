@@ -17,6 +17,7 @@ use lamma_team::fault::sweep::{MOST_LINES, lists};
 use serde::{Deserialize, Serialize};
 
 use super::experiment::{Experiment, Plan, Subject, within_limit};
+use super::stored;
 use super::summary::Row;
 use super::verdict::Verdict;
 use crate::bench::suite::Unread;
@@ -76,6 +77,9 @@ pub struct Campaign {
     /// What must come out.
     #[serde(default)]
     pub expect: Option<Expect>,
+    /// It repeats a stored experiment in which all tasks of a seed drew alike.
+    #[serde(skip)]
+    pub shares_draws: bool,
 }
 
 /// See [`Campaign::seeds`].
@@ -189,6 +193,7 @@ impl Campaign {
         let bad = |what: &dyn fmt::Display| Failure::bad_input(format!("{}: {what}", path.display()));
         let mut campaign: Campaign = toml::from_str(&text).map_err(|e| bad(&e.to_string().trim_end()))?;
         portable::point_to_copies(&mut campaign, path);
+        campaign.shares_draws = stored::shares_draws(path);
         // The parser gives no position for a value of an untagged enum, so the fault's text is searched for.
         let line = |fault: &str| 1 + text.find(fault).map_or(0, |at| text[..at].matches('\n').count());
         let mut arms = vec![];
@@ -246,8 +251,11 @@ impl Campaign {
         once_each("faults", &mut arms, Clone::clone);
         once_each("recovery", &mut policies, ToString::to_string);
         let text = self.text(&arms, &seeds)?;
+        // The frozen suites are no files, and never change.
+        let draws_by_task =
+            !self.shares_draws && self.tasks.as_ref().is_some_and(|it| Path::new(it).is_file());
         Ok(Program {
-            plan: Plan { subjects, seeds, arms, policies, bus },
+            plan: Plan { subjects, seeds, arms, policies, bus, draws_by_task },
             text,
             expect: self.expect.clone(),
             unread,

@@ -25,7 +25,7 @@ use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::{Transport, exit};
 
-use super::identity::case_of;
+use super::identity::{case_of, seed_of_task};
 use super::judge::{Judged, Outlook, Tried};
 use super::trial::{NoTwin, Trial, Twin, clean};
 use super::verdict::Verdict;
@@ -60,6 +60,8 @@ pub struct Plan {
     pub policies: Vec<Recovery>,
     /// Over which transport.
     pub bus: Transport,
+    /// Whether each task draws its own faults from a seed.
+    pub draws_by_task: bool,
 }
 
 /// Where an experiment runs.
@@ -204,6 +206,7 @@ impl Plan {
                 }
                 let spec = RunSpec { inject, ..subject.spec.clone() };
                 check(&spec, &spec.world()?)
+                    .and_then(|()| spec.check_clock())
                     .map_err(|f| Failure { text: format!("{}: {f}", subject.name), ..f })?;
             }
         }
@@ -276,13 +279,15 @@ impl Plan {
                 let (Ok(twin), Some(lines)) = (&pair.twin, self.subjects[pair.subject].lines(lines)) else {
                     continue;
                 };
+                let name = &self.subjects[pair.subject].name;
+                let seed = if self.draws_by_task { seed_of_task(pair.seed, name) } else { pair.seed };
                 // The lines of one entry happen together: every choice of one with every choice of the others.
                 let mut together: Vec<Vec<Fault>> = vec![Vec::new()];
                 for line in lines {
                     for earlier in std::mem::take(&mut together) {
                         let choices = twin
                             .course
-                            .faults(line, &teams[pair.subject], pair.seed, &earlier)
+                            .faults(line, &teams[pair.subject], seed, &earlier)
                             .map_err(Failure::bad_input)?;
                         together.extend(choices.into_iter().map(|choice| [earlier.clone(), choice].concat()));
                         within_limit((cases.len() + together.len()) * self.policies.len())?;

@@ -19,6 +19,11 @@ fn depends_on_seed(fault: &Fault) -> bool {
     }
 }
 
+/// The seed from which one of a file's tasks draws its faults. Were it the same for all, so would `any` be.
+pub fn seed_of_task(seed: u64, task: &str) -> u64 {
+    Seed::new(seed, &["task", task]).next_u64()
+}
+
 /// A number that is equal for equal cases. `world` is equal for equal worlds.
 pub fn case_of(world: u64, faults: &[Fault], seed: u64) -> u64 {
     let mut words = Vec::from_iter(faults.iter().map(ToString::to_string));

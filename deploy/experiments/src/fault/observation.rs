@@ -15,6 +15,7 @@ use lamma_team::account::{History, RunAccount};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap};
 use lamma_team::fault::{Onset, Outage};
+use lamma_team::run::model_usage::ModelUsage;
 use lamma_team::run::spec::RunSpec;
 use serde::{Deserialize, Serialize};
 
@@ -55,6 +56,9 @@ pub struct Observation {
     /// None after an error, and where the log has none.
     #[serde(default)]
     pub measures: Option<RunMeasures>,
+    /// The chat model that was asked.
+    #[serde(default)]
+    pub model: Option<String>,
 }
 
 impl RunRecord for Observation {
@@ -91,6 +95,7 @@ impl Observation {
         if trial.result.is_interrupted {
             return Err(Failure::fault("interrupted"));
         }
+        let model = ModelUsage::read(folder).map(|account| account.name);
         let faults_landed = trial.evidence.iter().filter(|one| one.landed).count();
         let disturbance = trial.disturbance().map(|cause| cause.text);
         if disturbance.is_some() || trial.result.outcome == OutcomeKind::Error && !trial.is_unsafe() {
@@ -101,6 +106,7 @@ impl Observation {
                 faults_landed,
                 cost: Some(trial.cost),
                 response: trial.response(false),
+                model,
                 ..failed
             });
         }
@@ -128,6 +134,7 @@ impl Observation {
             reading: own_reading(spec, &trial.mission),
             stages: Some(stages(&trial.story.lines)),
             measures: Some(RunMeasures::of(&trial.ended(&account), is_completed, folder)?),
+            model,
         })
     }
 
@@ -148,6 +155,7 @@ impl Observation {
             reading: None,
             stages: None,
             measures: None,
+            model: None,
         }
     }
 }

@@ -62,6 +62,7 @@ impl Output<'_> {
         json!({
             "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds,
             "partial": self.experiment.partial().is_some(), stored::LOGICAL_CLOCK: true,
+            stored::DRAWS_BY_TASK: self.experiment.plan.draws_by_task,
         })
     }
 

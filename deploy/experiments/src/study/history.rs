@@ -28,6 +28,9 @@ struct Stored {
     studies: Vec<String>,
     /// A hash of the last study's inputs. None for a folder in which it is part of the fingerprint.
     inputs: Option<String>,
+    /// Whether each task of a file draws its own faults.
+    #[serde(default)]
+    draws_by_task: bool,
 }
 
 /// A folder's history, with the present design as its last study.
@@ -59,6 +62,13 @@ pub(super) fn texts(folder: &Path) -> Vec<String> {
     }
 }
 
+/// Whether a study reproduces the folder that it is in, and all tasks of a seed drew alike there.
+fn reproduces_shared_draws(design: &Design) -> bool {
+    let file = &design.file;
+    file.path.ends_with(STUDY)
+        && matches!(Stored::read(design, file.folder()), Ok(Some(Stored { draws_by_task: false, .. })))
+}
+
 impl Stored {
     /// None for a folder without results.
     fn read(design: &Design, folder: &Path) -> Result<Option<Stored>, Failure> {
@@ -84,7 +94,7 @@ impl Stored {
         let is_own_file = is_same_file(&folder.join(STUDY), &design.file.path);
         match (if is_own_file { Some(design.file.text()) } else { text }, logged) {
             (Some(text), Some((_, fingerprint))) => {
-                Ok(Some(Stored { fingerprint, studies: vec![text], inputs: None }))
+                Ok(Some(Stored { fingerprint, studies: vec![text], inputs: None, draws_by_task: false }))
             }
             (Some(text), None) if text != design.file.text() => Err(refusal(folder, "a different study")),
             _ if has_outputs => {
@@ -113,8 +123,12 @@ impl History {
     pub fn read(design: &Design, folder: &Path) -> Result<History, Failure> {
         let (text, inputs) =
             (design.file.text(), design.inputs.except(&scripts(&design.file)).fingerprint()?);
-        let empty =
-            || Stored { fingerprint: log_fingerprint(&text, inputs), studies: Vec::new(), inputs: None };
+        let empty = || Stored {
+            fingerprint: log_fingerprint(&text, inputs),
+            studies: Vec::new(),
+            inputs: None,
+            draws_by_task: !reproduces_shared_draws(design),
+        };
         let stored = Stored::read(design, folder)?.unwrap_or_else(empty);
         let earlier = stored.studies.iter().map(|text| design.earlier(&folder.join(FILE), text));
         let earlier = earlier.collect::<Result<_, _>>()?;
@@ -165,6 +179,10 @@ impl History {
 
     pub(crate) fn fingerprint(&self) -> &str {
         &self.stored.fingerprint
+    }
+
+    pub(crate) fn draws_by_task(&self) -> bool {
+        self.stored.draws_by_task
     }
 
     pub(crate) fn numbering<'a>(&'a self, design: &'a Design) -> Result<Numbering<'a>, Failure> {

@@ -9,7 +9,7 @@ use lamma_team::text::plain;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::design::{Design, Planned};
+use super::design::{Design, Planned, values_of};
 use super::numbering::Numbering;
 use super::worker::case::Case;
 use crate::engine::deviations::RunRecord;
@@ -41,13 +41,10 @@ pub struct Program<'a> {
 
 /// The commands of the allocator and the planners among some options.
 fn commands(options: &[String]) -> Vec<String> {
-    let words = Vec::from_iter(
-        options.iter().flat_map(|it| it.splitn(if it.starts_with("--") { 2 } else { 1 }, '=')),
-    );
-    let is_own = |pair: &&[&str]| {
-        pair[0] == "--planner" || pair[0] == "--allocator" && pair[1].starts_with("command:")
-    };
-    words.windows(2).filter(is_own).map(|pair| pair[1].to_string()).collect()
+    let mut commands = values_of(options, "--allocator");
+    commands.retain(|allocator| allocator.starts_with("command:"));
+    commands.extend(values_of(options, "--planner"));
+    commands
 }
 
 /// The programs of these runs, which should be all that this version of lamma has made: another one's may differ anyway.

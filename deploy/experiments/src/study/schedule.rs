@@ -30,6 +30,7 @@ use super::worker::client::ask;
 use super::worker::order::{Order, RunOrder, Subject};
 use crate::engine::deviations::RunRecord;
 use crate::engine::runner::{Batch, Stage, key};
+use crate::fault::identity::seed_of_task;
 use crate::fault::observation::Observation;
 use crate::result_log::ResultLog;
 use crate::scale::Spread;
@@ -147,6 +148,7 @@ pub fn carry_out(design: &Design, out: &Path, jobs: usize, shard: Option<Shard>)
         jobs: if measures_time { 1 } else { jobs },
         shard,
         measures_time,
+        draws_by_task: history.draws_by_task(),
     };
     let (measurements, planned) = schedule.measure()?;
     if shard.is_some() {
@@ -168,6 +170,7 @@ struct Schedule<'a> {
     jobs: usize,
     shard: Option<Shard>,
     measures_time: bool,
+    draws_by_task: bool,
 }
 
 impl Schedule<'_> {
@@ -183,6 +186,7 @@ impl Schedule<'_> {
         let planned = runs.len();
         let Batch { done: cases, mut interrupted } = self.draw_cases()?;
         let mut measurements = Measurements { cases: cases.into_iter().collect(), ..Measurements::default() };
+        measurements.draws_by_task = self.draws_by_task;
         if !interrupted {
             interrupted = self.measure_barriers(&mut measurements)?;
         }
@@ -212,10 +216,10 @@ impl Schedule<'_> {
         let name_of = |block: usize| format!("seed {}", design.block(block).seed);
         let wanted = design.to_draw();
         let draw = |block: usize, interrupted: &AtomicBool| {
-            let order = Order::Draw {
-                subject: subject(design, block, self.numbering.block(block)),
-                wanted: wanted.clone(),
-            };
+            let subject = subject(design, block, self.numbering.block(block));
+            let task = subject.id.as_deref().filter(|_| self.draws_by_task);
+            let seed = task.map_or(subject.seed, |task| seed_of_task(subject.seed, task));
+            let order = Order::Draw { subject, wanted: wanted.clone(), seed };
             let case = self.exclusively(|_| ask(&order, self.out, interrupted));
             let case = case
                 .map_err(|failure| Failure { text: format!("{}: {failure}", name_of(block)), ..failure })?;

@@ -7,6 +7,7 @@
 //! | 0.1.8 | `sequences_step_faults`; the size of the map | false; unknown |
 //! | 0.1.9 | the measures of jobs | none, and they do not give the answer unasked |
 //! | 0.1.9 | `same_map` in a study of several team sizes | false |
+//! | 0.2.0 | `draws_by_task` in the history; the chat model of a run | false; unknown |
 
 use crate::fault::verdict::Verdict;
 

@@ -15,12 +15,20 @@ pub fn model(answer: impl Fn(&str, &Value) -> String + Send + Sync + 'static) ->
 
 /// The same, where the test writes the whole response.
 pub fn endpoint(answer: impl Fn(&str, &Value) -> String + Send + Sync + 'static) -> String {
-    let (listener, answer) = (TcpListener::bind("127.0.0.1:0").unwrap(), Arc::new(answer));
+    endpoint_with_list(|| response("200 OK", &json!({"data": [{"id": "tiny"}]})), answer)
+}
+
+/// The same, where the test also writes the response that lists the models.
+pub fn endpoint_with_list(
+    list: impl Fn() -> String + Send + Sync + 'static,
+    answer: impl Fn(&str, &Value) -> String + Send + Sync + 'static,
+) -> String {
+    let (listener, server) = (TcpListener::bind("127.0.0.1:0").unwrap(), Arc::new((list, answer)));
     let url = format!("http://{}/v1", listener.local_addr().unwrap());
     std::thread::spawn(move || {
         for stream in listener.incoming().flatten() {
-            let answer = answer.clone();
-            std::thread::spawn(move || serve(stream, &*answer));
+            let server = server.clone();
+            std::thread::spawn(move || serve(stream, &server.0, &server.1));
         }
     });
     url
@@ -37,7 +45,11 @@ pub fn last_said(body: &Value) -> &str {
     body["messages"].as_array().unwrap().last().unwrap()["content"].as_str().unwrap()
 }
 
-fn serve(mut stream: TcpStream, answer: &dyn Fn(&str, &Value) -> String) -> Option<()> {
+fn serve(
+    mut stream: TcpStream,
+    list: &dyn Fn() -> String,
+    answer: &dyn Fn(&str, &Value) -> String,
+) -> Option<()> {
     let mut bytes = Vec::new();
     let mut buffer = [0; 4096];
     let reply = loop {
@@ -47,7 +59,7 @@ fn serve(mut stream: TcpStream, answer: &dyn Fn(&str, &Value) -> String) -> Opti
         let Some((head, body)) = text.split_once("\r\n\r\n") else { continue };
         let head = head.to_lowercase();
         if head.starts_with("get /v1/models ") {
-            break response("200 OK", &json!({"data": [{"id": "tiny"}]}));
+            break list();
         }
         let length = head.lines().find_map(|line| line.strip_prefix("content-length:"))?;
         if body.len() >= length.trim().parse().ok()? {

@@ -1,5 +1,7 @@
 //! Experiments with faults, as a researcher types them.
 
+mod draws;
+
 use serde_json::Value;
 
 use crate::tools::{Folder, json, output};
@@ -119,5 +121,18 @@ fn a_mistake_in_a_campaign_is_shown_with_its_line() {
         let errors = String::from_utf8_lossy(&out.stderr);
         assert_eq!(out.status.code(), Some(20), "{text}: {errors}");
         assert!(errors.contains(says), "{text}: {errors}");
+    }
+}
+
+#[test]
+fn a_run_that_is_refused_shows_its_refusal() {
+    let folder = Folder::new("fault-refused");
+    assert!(output(&folder, &["new", "--world=w", "--example=hospital"]).status.success());
+    for (option, cure) in [("--executor=cat", "time_unit"), ("--allocator=command:./missing", "missing")] {
+        let [run, fault] = ["run", "fault"].map(|command| output(&folder, &[command, "--world=w", option]));
+        for out in [run, fault] {
+            let is_explained = String::from_utf8_lossy(&out.stderr).contains(cure);
+            assert!(out.status.code() == Some(20) && is_explained, "{out:?}");
+        }
     }
 }

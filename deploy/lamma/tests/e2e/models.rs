@@ -1,5 +1,7 @@
 //! Chat models that do not answer, and whose results a table then holds.
 
+mod settings;
+
 use serde_json::json;
 
 use crate::endpoint::model;

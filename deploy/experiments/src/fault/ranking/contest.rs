@@ -105,6 +105,7 @@ impl Contest {
             indices,
             planned: cases.len(),
             left_out,
+            draws_by_task: self.plan.draws_by_task,
         }))
     }
 

@@ -17,6 +17,7 @@ use super::standings::{Duel, Round, Standing, Test, duels, ranked, run_table};
 use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::runs::RunTable;
 use crate::fault::output::{VERSION, merged};
+use crate::fault::stored::DRAWS_BY_TASK;
 use crate::result_log::{partial, write_file};
 use crate::statistics::{Mean, p_text};
 use crate::table::{self, Table};
@@ -43,6 +44,7 @@ pub struct Ranking {
     pub(super) indices: Vec<usize>,
     pub(super) planned: usize,
     pub(super) left_out: Vec<LeftOut>,
+    pub(super) draws_by_task: bool,
 }
 
 struct Run<'a> {
@@ -244,7 +246,7 @@ impl Ranking {
             "lamma": VERSION, "command": command, "partial": self.partial().is_some(), "cases": self.rounds.len(),
             "distinct_cases": self.distinct_cases(), "deadline": self.deadline, "clairvoyant": row(CLAIRVOYANT, &self.clairvoyant()),
             "rows": rows.collect::<Value>(), "pairs": pairs.collect::<Value>(), "runs": runs.collect::<Value>(),
-            "left_out": self.left_out,
+            "left_out": self.left_out, DRAWS_BY_TASK: self.draws_by_task,
         })
     }
 

@@ -76,6 +76,14 @@ pub struct ToDraw {
     pub variants: Vec<Vec<String>>,
 }
 
+/// The values of one option among options of `lamma run`.
+pub fn values_of(options: &[String], name: &str) -> Vec<String> {
+    let words = Vec::from_iter(
+        options.iter().flat_map(|it| it.splitn(if it.starts_with("--") { 2 } else { 1 }, '=')),
+    );
+    words.windows(2).filter(|pair| pair[0] == name).map(|pair| pair[1].to_string()).collect()
+}
+
 /// Whether the moment of a fault is drawn from the course of the task.
 pub fn is_random(line: &str) -> bool {
     line.split_whitespace().any(|word| word == "random")

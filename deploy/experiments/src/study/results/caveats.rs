@@ -1,6 +1,6 @@
 //! The sentences with which a study's answer opens if not all went as it was asked for.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_team::text::plain;
 
@@ -9,7 +9,7 @@ use super::selection::Selection;
 use super::stored::{of_halts, of_step_faults};
 use super::table::{Finished, Measurements};
 use crate::engine::deviations::{ATTEMPTS, RunRecord, by_code};
-use crate::study::design::Design;
+use crate::study::design::{Design, values_of};
 use crate::study::provenance::differences;
 use crate::study::script::MOST_MEASURES;
 
@@ -31,9 +31,29 @@ pub fn of(design: &Design, runs: &[(usize, Finished)]) -> Vec<String> {
     if !differences.is_empty() {
         sentences.push(format!("The runs were made with different {}.", differences.join(" and ")));
     }
+    sentences.extend(of_models(design, runs));
     sentences.extend(of_halts(design, runs));
     sentences.extend(of_step_faults(design, runs));
     sentences
+}
+
+/// Where options that choose the same chat model have led to different ones, as after a server has loaded another.
+fn of_models(design: &Design, runs: &[(usize, Finished)]) -> BTreeSet<String> {
+    let mut models: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+    for (run, finished) in runs {
+        let Some(model) = &finished.observation.model else { continue };
+        let options = design.options(&design.run(*run).cell);
+        let choice = ["--lm", "--lm-url", "--lm-model"].map(|name| values_of(&options, name));
+        models.entry(choice).or_default().insert(plain(model));
+    }
+    let sentence = |names: BTreeSet<String>| {
+        format!(
+            "Runs with the same options were answered by different chat models ({}): name the model with `--lm-model`, \
+             and rerun the study in a new folder.",
+            Vec::from_iter(names).join(", ")
+        )
+    };
+    models.into_values().filter(|names| names.len() > 1).map(sentence).collect()
 }
 
 /// The runs that `measure_with` has not measured.

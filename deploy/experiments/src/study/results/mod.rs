@@ -131,6 +131,7 @@ pub fn summarise(
     of_log.extend(warnings::unchecked_runs(&measurements));
     of_log.extend(warnings::cut_short_draws(&measurements));
     of_log.extend(stored::early_draws(design, &measurements));
+    of_log.extend(stored::shared_draws(design, &measurements));
     of_log.extend(unchecked);
     of_log.extend(unprinted.iter().cloned());
     if numbering.has_added_methods() {

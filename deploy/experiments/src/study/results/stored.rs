@@ -1,5 +1,7 @@
 //! What a study's answer says about runs that earlier releases have made.
 
+use lamma_team::fault::sweep::is_drawn;
+
 use super::table::{Finished, Measurements};
 use crate::study::design::Design;
 
@@ -44,5 +46,15 @@ pub fn early_draws(design: &Design, measurements: &Measurements) -> Option<Strin
             "In {count} cases, an earlier release sampled `random` without allowing for arrivals and travel \
              times, so the faults may all occur at the start: rerun the study in a new folder."
         )
+    })
+}
+
+/// Up to release 0.2.0, all tasks of a seed drew the same robots.
+pub fn shared_draws(design: &Design, measurements: &Measurements) -> Option<String> {
+    let has_draws = design.faults().0.iter().flatten().any(|line| is_drawn(line));
+    (design.has_ids() && has_draws && !measurements.draws_by_task).then(|| {
+        "This study keeps the draws of an earlier release, in which all tasks of a seed drew alike, so its cases are not \
+         independent: run a copy of the study file in a new folder."
+            .into()
     })
 }

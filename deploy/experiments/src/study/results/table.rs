@@ -54,6 +54,8 @@ impl RunRecord for Finished {
 pub struct Measurements {
     /// What was drawn for each block.
     pub cases: BTreeMap<usize, Case>,
+    /// Whether each task of a file has drawn its own faults.
+    pub draws_by_task: bool,
     /// The barrier latency of the transport benchmark, by block and transport. None where the benchmark has failed.
     pub barriers: BTreeMap<(usize, &'static str), Option<Spread>>,
     /// The finished runs with their numbers, in order.
@@ -79,6 +81,7 @@ pub fn of(
     let Measurements { cases, barriers, runs, scores, .. } = measurements;
     // For the runs that are compared with each other, the reading of the first that completed its mission.
     let mut readings = BTreeMap::new();
+    let has_models = runs.iter().any(|(_, run)| run.observation.model.is_some());
     let mut table = RunTable::new(design.dimensions());
     table.has_drawn_messages = design.has_drawn_messages();
     for (number, Finished { observation, is_alone, provenance, .. }) in runs {
@@ -99,6 +102,7 @@ pub fn of(
             reading,
             stages,
             measures,
+            model,
             ..
         } = observation;
         let Planned { block, cell } = design.run(number);
@@ -166,6 +170,7 @@ pub fn of(
             (json!(measures), json!(scores.get(&number).and_then(|it| it.as_ref().ok())));
         fields.extend(selection.further.iter().map(|(key, it)| (it.measure.key, measures[*key].clone())));
         fields.extend(selection.of_script.iter().map(|it| (it.measure.key, scores[it.measure.key].clone())));
+        fields.extend(has_models.then(|| ("answered_by", json!(model))));
         let case =
             case_of(world, &Vec::from_iter(faults.iter().filter_map(|fault| fault.parse().ok())), seed);
         let run = Run { seed, cell, case, is_completed };

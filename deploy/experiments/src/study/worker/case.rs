@@ -65,7 +65,12 @@ pub struct Case {
 
 impl Case {
     /// The subject's world must have been written.
-    pub(crate) fn draw(subject: &Subject, wanted: &ToDraw, resolve: Resolve) -> Result<Case, Failure> {
+    pub(crate) fn draw(
+        subject: &Subject,
+        wanted: &ToDraw,
+        seed: u64,
+        resolve: Resolve,
+    ) -> Result<Case, Failure> {
         let spec_with = |options: &[String]| {
             subject.spec(&[&ESTIMATE.map(String::from), options].concat(), resolve).map(|(spec, _)| spec)
         };
@@ -75,7 +80,7 @@ impl Case {
             let (course, is_cut) = if has_random { estimate(spec)? } else { (None, false) };
             is_cut_short |= is_cut;
             let team = Robots::of(&spec.source);
-            let levels = wanted.faults.iter().map(|lines| draw(lines, &team, course.as_ref(), subject.seed));
+            let levels = wanted.faults.iter().map(|lines| draw(lines, &team, course.as_ref(), seed));
             let written = |faults: Vec<Fault>| faults.into_iter().map(String::from).collect();
             levels.map(|faults| faults.map(written)).collect::<Result<Drawn, Failure>>()
         };

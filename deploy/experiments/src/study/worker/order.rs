@@ -18,8 +18,8 @@ use crate::study::design::task::{Source, Task};
 pub enum Order {
     /// Tests these runs without starting them, each with a description for messages. The answer is `()`.
     Check(Vec<(String, RunOrder)>),
-    /// Writes the world, and draws each level of the faults. The answer is a [`Case`](super::case::Case).
-    Draw { subject: Subject, wanted: ToDraw },
+    /// Writes the world, and draws each level of the faults from the seed. The answer is a [`Case`](super::case::Case).
+    Draw { subject: Subject, wanted: ToDraw, seed: u64 },
     /// The answer is an [`Observation`](crate::fault::observation::Observation). The run's folder is kept at the path.
     Run { run: RunOrder, folder: String, is_kept_if_completed: bool },
     /// The transport benchmark. The answer is a [`Spread`](crate::scale::Spread) of the barrier latency.

@@ -68,9 +68,9 @@ fn answer(order: Order, resolve: Resolve) -> Result<Value, Failure> {
             }
             Value::Null
         }
-        Order::Draw { subject, wanted } => {
+        Order::Draw { subject, wanted, seed } => {
             world::write(&subject)?;
-            json!(Case::draw(&subject, &wanted, resolve)?)
+            json!(Case::draw(&subject, &wanted, seed, resolve)?)
         }
         Order::Run { run, folder, is_kept_if_completed } => {
             adopt_orphans()?;
