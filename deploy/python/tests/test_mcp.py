@@ -154,8 +154,12 @@ class Tools(InFolder):
         self.assertEqual([path.name for path in Path().iterdir()], ["w"])
 
     def test_a_search_takes_names_as_the_user_wrote_them(self) -> None:
-        site = 'places = { "Łódź (north)" = [0, 0], "Łódź" = [9, 0] }\nrobots."Jürgen II".at = "Łódź (north)"'
-        Path("site.toml").write_text(f'{site}\njobs."sweep yard" = {{ at = "Łódź", takes = 1 }}')
+        Path("site.toml").write_text("""
+            places = { "Łódź (north)" = [0, 0], "Łódź" = [9, 0] }
+            kinds.sweeper.skills = ["sweep"]
+            robots."Jürgen II" = { kind = "sweeper", at = "Łódź (north)" }
+            jobs."sweep yard" = { at = "Łódź", takes = 1 }
+        """)
         command("new", "--world=w", "--site=site.toml")
 
         async def act(agent: Agent) -> None:

@@ -21,6 +21,11 @@ impl Dispatcher {
         self.note_change();
     }
 
+    /// Whether a robot has such an order. One that has only chosen a charger may do a job first after all.
+    pub fn must_recharge(&self, robot: RobotId) -> bool {
+        self.robots[robot.0].must_recharge
+    }
+
     /// Whether a robot is on its way to a charger, or waits for the repair of one.
     pub fn has_recharges(&self) -> bool {
         let mut on_duty = self.robots.iter().filter(|robot| robot.duty.moves());

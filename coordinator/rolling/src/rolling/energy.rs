@@ -196,7 +196,7 @@ impl RollingPlan {
     pub(super) fn recharge_critical(&mut self) {
         for robot in self.site.robot_ids() {
             if self.is_critical(robot)
-                && self.dispatcher.charger_of(robot).is_none()
+                && !self.dispatcher.must_recharge(robot)
                 && !self.dispatcher.lacks_charger(robot)
             {
                 self.dispatcher.order_recharge(robot);

@@ -127,9 +127,12 @@ fn a_mistake_in_a_campaign_is_shown_with_its_line() {
 #[test]
 fn a_run_that_is_refused_shows_its_refusal() {
     let folder = Folder::new("fault-refused");
-    assert!(output(&folder, &["new", "--world=w", "--example=hospital"]).status.success());
-    for (option, cure) in [("--executor=cat", "time_unit"), ("--allocator=command:./missing", "missing")] {
-        let [run, fault] = ["run", "fault"].map(|command| output(&folder, &[command, "--world=w", option]));
+    for (world, option, cure) in
+        [("hospital", "--executor=cat", "time_unit"), ("warehouse", "--executor=nobody=cat", "nobody")]
+    {
+        assert!(output(&folder, &["new", "--world", world, "--example", world]).status.success());
+        let [run, fault] =
+            ["run", "fault"].map(|command| output(&folder, &[command, "--world", world, option]));
         for out in [run, fault] {
             let is_explained = String::from_utf8_lossy(&out.stderr).contains(cure);
             assert!(out.status.code() == Some(20) && is_explained, "{out:?}");

@@ -149,10 +149,10 @@ fn json_has_no_control_character_that_a_terminal_obeys() {
     let folder = Folder::new("controls");
     text(&folder, &["new", "--world=w", "--robots=1"]);
     let _team = Team::up(&folder, &["--world=w"]);
-    output(&folder, &["submit", "Bring tote1 to bay3 \u{9b}2J\u{7f}", "--run=run"]);
+    output(&folder, &["submit", "Bring tote1 to bay3 \u{9b}2\u{7f}J", "--run=run"]);
     for command in ["events --run=run", "logs run --format=json", "status --run=run --format=json"] {
         let printed = text(&folder, &Vec::from_iter(command.split(' ')));
-        assert!(printed.contains(r"bay3 \u009b2J\u007f"), "{command}: {printed}");
+        assert!(printed.contains(r"bay3 \u009b2\u007fJ"), "{command}: {printed}");
         assert!(!printed.contains(['\u{9b}', '\u{7f}']), "{command}: {printed}");
     }
 }

@@ -61,9 +61,10 @@ fn a_team_that_does_less_work_is_shown_to_collect_less() {
     folder.file(
         "site.toml",
         r#"places = { base = [0, 0], hill = [10, 0] }
+        kinds = { drone.skills = ["survey"], medic.skills = ["treat"] }
         [robots]
-        drone = { at = "base", skills = ["survey"] }
-        medic = { at = "base", skills = ["treat"] }
+        drone1 = { at = "base", kind = "drone" }
+        medic1 = { at = "base", kind = "medic" }
         [jobs]
         "survey slope" = { at = "hill", takes = 1, reward = 1 }
         "treat victim" = { at = "hill", takes = 60, reward = 3 }"#,

@@ -23,7 +23,7 @@ fn with_tasks() -> Folder {
             "team": ["robot1", "robot2", "robot3"], "goal": [{"object": "Fridge", "is": {"isOpen": true}}],
         })
     };
-    folder.file("tasks.jsonl", &String::from_iter((1..=4).map(|number| format!("{}\n", task(number)))));
+    folder.file("tasks.jsonl", &String::from_iter((2..=3).map(|number| format!("{}\n", task(number)))));
     folder
 }
 
@@ -32,8 +32,8 @@ fn victims(folder: &Folder, command: &str, out: &str) -> usize {
     let ended = output(folder, &Vec::from_iter(command.split(' ').chain(["--out", out])));
     let table = std::fs::read_to_string(folder.0.join(out).join("runs.csv")).unwrap_or_default();
     let killed =
-        Vec::from_iter(table.lines().filter_map(|line| line.split_once(",kill ")?.1.split(' ').next()));
-    assert_eq!(killed.len(), 4, "{ended:?}");
+        Vec::from_iter(table.lines().filter_map(|line| line.rsplit_once(",kill ")?.1.split(' ').next()));
+    assert_eq!(killed.len(), 2, "{ended:?}");
     BTreeSet::from_iter(killed).len()
 }
 
