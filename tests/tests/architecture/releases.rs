@@ -5,9 +5,9 @@ use super::{TOP, code, sources};
 const MOST_HIDDEN_ITEMS: usize = 20;
 
 /// The commits of the releases.
-const COMMITS: [&str; 10] = [
+const COMMITS: [&str; 11] = [
     "39bb556", "849a6c6", "15a6256", "adcfa98", "e10efd25", "aeeae38f", "c88245d5", "1bc984ad", "95b9f93c",
-    "798a39da",
+    "798a39da", "edec5973",
 ];
 
 const PHRASES: [&str; 7] = [
@@ -32,7 +32,8 @@ fn release_in(text: &str) -> Option<String> {
     let prose = text.replace("///", " ").replace("//!", " ").replace("//", " ").to_lowercase();
     let prose = Vec::from_iter(prose.split_whitespace()).join(" ");
     let is_version = |word: &str| {
-        let patch = word.trim_end_matches('.').strip_prefix("0.1.");
+        let word = word.trim_end_matches('.');
+        let patch = word.strip_prefix("0.1.").or(word.strip_prefix("0.2."));
         patch.is_some_and(|patch| patch.parse::<u8>().is_ok())
     };
     let phrase = PHRASES.into_iter().chain(COMMITS).find(|it| prose.contains(&format!(" {it}")));

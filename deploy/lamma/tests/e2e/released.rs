@@ -1,9 +1,10 @@
-//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25, c88245d5, 1bc984ad, 95b9f93c and
-//! 798a39da (below it) keep working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
+//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25, c88245d5, 1bc984ad, 95b9f93c,
+//! 798a39da and edec5973 (below it) keep working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
 
 mod outputs;
 mod prefixes;
 
+use std::path::Path;
 use std::process::Command;
 use std::sync::Arc;
 
@@ -79,18 +80,30 @@ fn a_stored_world_its_run_and_results_of_suite_2_are_read() {
 #[test]
 fn state_machines_resume_from_every_prefix_of_the_stored_journals() {
     let folder = fixtures("released-journals");
-    let run = folder.0.join("run");
-    let spec = RunSpec::read(&run).unwrap();
+    resume_from_every_prefix(&folder.0.join("run"));
+}
+
+#[test]
+fn so_do_those_of_a_run_with_discovery_a_fault_and_a_job_left_out() {
+    let folder = fixtures("released-discovery-journals");
+    let site = folder.0.join("edec5973");
+    let settings = std::fs::read_to_string(site.join("town-run/run.json")).unwrap();
+    folder.file("edec5973/town-run/run.json", &settings.replace("\"/site", &format!("\"{}", site.display())));
+    resume_from_every_prefix(&site.join("town-run"));
+}
+
+fn resume_from_every_prefix(run: &Path) {
+    let spec = RunSpec::read(run).unwrap();
     let world = Arc::new(spec.world().unwrap());
     for role in ["simulator", "coordinator"] {
         let text = std::fs::read_to_string(run.join(format!("journal/{role}.jsonl"))).unwrap();
         // The journal of a finished run is checked and put aside, so its records are fed in here.
-        let mut kept = Kept::open(&spec, &run, role).unwrap();
+        let mut kept = Kept::open(&spec, run, role).unwrap();
         for line in text.lines().skip(1).filter(|line| line.ends_with('}')) {
             kept.records.push(line.split_once(' ').unwrap().1.into());
             let resumed = match role {
-                "simulator" => arbiter_parts(&spec, &world, &run, Some(&kept)).map(drop),
-                _ => coordinator_parts(&spec, &run, Some(&kept), || Ok(world.clone())).map(drop),
+                "simulator" => arbiter_parts(&spec, &world, run, Some(&kept)).map(drop),
+                _ => coordinator_parts(&spec, run, Some(&kept), || Ok(world.clone())).map(drop),
             };
             assert!(resumed.is_ok(), "{line}: {resumed:?}");
         }
@@ -283,6 +296,11 @@ fn a_stored_study_with_a_deferring_allocator_is_read_and_keeps_its_runs_and_colu
 }
 
 #[test]
+fn a_stored_study_of_a_task_file_is_read_and_keeps_its_runs_and_columns() {
+    check_study("edec5973", 4);
+}
+
+#[test]
 #[ignore = "long"]
 fn a_run_of_a_given_plan_and_a_world_that_restores_are_read() {
     let folder = fixtures("released-given-plan");
@@ -377,6 +395,49 @@ fn a_stopped_team_of_a_site_keeps_its_alarm_and_its_open_mission() {
     eventually(SOON, "the alarm ends", || alarm().is_null().then_some(()));
 }
 
+#[test]
+#[ignore = "long"]
+fn a_site_with_rewards_discovery_and_written_names_runs_again() {
+    let folder = fixtures("released-discovery");
+    let inside =
+        |args: &[&str]| lamma(&folder, args).current_dir(folder.0.join("edec5973")).output().unwrap();
+    let old: Value = serde_json::from_str(include_str!("../released/edec5973/town-run/result.json")).unwrap();
+    let jobs = |result: &Value| {
+        let jobs = result["jobs"].as_array().unwrap().iter();
+        Vec::from_iter(jobs.map(|job| ["name", "state", "reward"].map(|key| job[key].clone())))
+    };
+    let run = [
+        "run",
+        "--world=town",
+        "--bus=inproc",
+        "--effort=quick",
+        "--format=json",
+        "--fault=kill Zoë at time 40",
+    ];
+    for is_regenerated in [false, true] {
+        if is_regenerated {
+            let made = inside(&["new", "--world=town", "--site=town.toml"]);
+            assert!(made.status.success(), "{made:?}");
+        }
+        let (code, new) = json(&inside(&run));
+        assert_eq!((code, jobs(&new)), (0, jobs(&old)), "{new:#}");
+    }
+}
+
+#[test]
+fn a_stopped_team_with_written_names_keeps_its_rule_and_its_open_mission() {
+    let folder = fixtures("released-names");
+    let team = Team::resume(&folder, "edec5973/team");
+    assert_eq!(team.mission("first")["state"], "done");
+    assert_eq!(team.mission("open")["state"], "queued");
+
+    team.ok(&["resume"]);
+    assert_eq!(team.until_done("open")["robots"][0], "jurgen");
+    assert_eq!(team.achieve("(robot-at zoe cafe-nord)")["state"], "blocked");
+    let status = output(&folder, &["status", "--run=edec5973/team"]);
+    assert!(String::from_utf8_lossy(&status.stdout).contains("Jürgen"), "{status:?}");
+}
+
 /// Recorded from a scripted server. Its lines do not store their question.
 #[test]
 #[ignore = "long"]
@@ -464,7 +525,7 @@ fn the_second_reader_accepts_what_it_accepted_in_version_7() {
 
 #[test]
 fn every_stored_event_is_read_with_all_its_keys() {
-    let mut open = vec![std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")];
+    let mut open = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")];
     let mut events = 0;
     while let Some(folder) = open.pop() {
         open.extend(folder.read_dir().unwrap().map(|file| file.unwrap().path()).filter(|path| path.is_dir()));

@@ -57,4 +57,5 @@ teams! {
     in_a_household: "1bc984ad/team",
     with_a_ledger: "95b9f93c/team",
     with_an_alarm: "798a39da/team",
+    with_written_names: "edec5973/team",
 }
