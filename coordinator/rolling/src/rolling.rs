@@ -151,6 +151,8 @@ pub struct RollingPlan {
     failed_chargers: BTreeMap<FailingStep, Option<Retry>>,
     /// The members that reach no charger, each with its place. They take no steps, and do not make way.
     stranded: BTreeMap<usize, dispatch::Place>,
+    /// The members at their critical level whose routes have been dropped for that in this epoch.
+    turned_back: BTreeSet<usize>,
     /// The missions whose loads have been set down for more urgent jobs, since that was last asked.
     pub interrupted: Vec<MissionKey>,
     /// What the obstacles close; `None` if that has to be found again.
@@ -184,6 +186,7 @@ impl RollingPlan {
             reserved_places: BTreeSet::new(),
             obstacles: Obstacles::default(),
             stranded: BTreeMap::new(),
+            turned_back: BTreeSet::new(),
             failed_chargers: BTreeMap::new(),
             interrupted: Vec::new(),
             closed: None,
@@ -1011,6 +1014,7 @@ impl RollingPlan {
         self.projection.carried_ends =
             old.pending.iter().filter(|it| begun(it)).map(|it| old.end_of_step(it)).collect();
         self.forgotten.clear();
+        self.turned_back.clear();
         self.results = Results::of(&semantics.team.domain, &self.site.map().roles);
         self.note_disturbance();
         if !has_same_rules {

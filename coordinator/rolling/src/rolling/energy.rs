@@ -195,10 +195,17 @@ impl RollingPlan {
     /// Has the robots recharge that are at their critical level.
     pub(super) fn recharge_critical(&mut self) {
         for robot in self.site.robot_ids() {
-            if self.is_critical(robot)
-                && !self.dispatcher.must_recharge(robot)
-                && !self.dispatcher.lacks_charger(robot)
-            {
+            let member = self.site.member(robot);
+            if !self.is_critical(robot) || self.dispatcher.lacks_charger(robot) {
+                self.turned_back.remove(&member);
+                continue;
+            }
+            // The dispatcher would keep the moves that it has planned, and go to the charger from where they end.
+            let is_new = self.turned_back.insert(member);
+            if is_new {
+                self.dispatcher.drop_route(robot);
+            }
+            if is_new || !self.dispatcher.must_recharge(robot) {
                 self.dispatcher.order_recharge(robot);
             }
         }

@@ -111,7 +111,7 @@ impl Dispatcher {
     }
 
     /// Clears a robot's route. The routes that have relied on it are cut before any further step is committed.
-    fn drop_route(&mut self, id: RobotId) {
+    pub fn drop_route(&mut self, id: RobotId) {
         self.robots[id.0].route.steps.clear();
         self.robots[id.0].review_at = 0.0;
         self.traffic.invalidate_times();

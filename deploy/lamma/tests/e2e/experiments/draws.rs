@@ -10,9 +10,10 @@ const STUDY: &str = "seeds = 1
 task = { tasks = 'tasks.jsonl', goals_given = true }
 factors = { faults = 'kill any at time 1', bus = 'inproc', effort = 'quick' }";
 
+/// Here `any` would prefer the one robot that has work.
 const CAMPAIGN: &str = "tasks = 'tasks.jsonl'
 goals_given = true
-faults = ['kill any at time 1']
+faults = ['kill 30% at time 1']
 options = ['--bus=inproc', '--effort=quick']";
 
 fn with_tasks() -> Folder {
