@@ -100,7 +100,8 @@ def world_of(lamma: program.Lamma, site: str, folder: Path) -> list[str] | str:
     """The files of the world, or the refusal."""
     (folder / "site.toml").write_text(site, encoding="utf-8")
     made = lamma.call("new", "--world=world", "--site=site.toml", folder=folder)
-    return made.stderr if made.returncode else [file.read_text(encoding="utf-8") for file in sorted((folder / "world").iterdir())]
+    files = [folder / "world" / name for name in ("domain.pddl", "problem.pddl", "world.toml")]
+    return made.stderr if made.returncode else [file.read_text(encoding="utf-8") for file in files]
 
 
 def verdict(world: list[str] | str, expected: list[str] | str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import decimal
 import math
 import re
 from collections.abc import Mapping
@@ -29,6 +30,9 @@ def write_frame(frame: Any, file: Path, has_names: bool) -> None:
             header, rows = ["name", *header], list(frame.itertuples(name=None))
         elif not has_names and all(frame.index.names):
             header, rows = [*map(str, frame.index.names), *header], list(frame.reset_index().itertuples(index=False, name=None))
+        elif not has_names and set(header) <= set(map(str, frame.index)):
+            # A square table of distances.
+            header, rows = ["", *header], list(frame.itertuples(name=None))
         else:
             rows = list(frame.itertuples(index=False, name=None))
     # The byte-order mark overrules the site's `encoding`.
@@ -47,6 +51,22 @@ def _cell(value: Any) -> str:
     return "" if value is None else str(value)
 
 
+def plain_table(table: Any, is_distances: bool) -> Any:
+    """A table that is no DataFrame. A Series is a table here, even if its index counts from 0."""
+    rows = table.to_dict() if hasattr(table, "to_dict") else table
+    if not is_distances or not isinstance(rows, Mapping):
+        return plain(rows)
+    return {str(key): _lanes(row) for key, row in rows.items()}
+
+
+def _lanes(row: Any) -> Any:
+    """`None` closes a direction, whereas NaN is an empty cell."""
+    cells = row.to_dict() if hasattr(row, "to_dict") else row
+    if not isinstance(cells, Mapping):
+        return plain(cells)
+    return {str(key): plain(length) for key, length in cells.items() if length is None or plain(length) is not None}
+
+
 def plain(value: Any, is_list: bool = False) -> Any:
     """The value in JSON's types."""
     if hasattr(value, "to_list") and not is_frame(value):
@@ -56,7 +76,9 @@ def plain(value: Any, is_list: bool = False) -> Any:
     if hasattr(value, "to_dict"):
         value = value.to_dict("index") if is_frame(value) else value.to_dict()
     elif hasattr(value, "tolist"):
-        value = value.tolist()
+        # NumPy turns a duration in nanoseconds into a bare integer.
+        is_duration = getattr(getattr(value, "dtype", None), "kind", "") == "m"
+        value = (value.astype("timedelta64[us]") if is_duration else value).tolist()
     if isinstance(value, Mapping):
         return {str(key): plain(item, key in _LISTS) for key, item in value.items()}
     if isinstance(value, set | frozenset):
@@ -64,7 +86,11 @@ def plain(value: Any, is_list: bool = False) -> Any:
     if isinstance(value, list | tuple):
         return [plain(item, is_list) for item in value]
     if hasattr(value, "total_seconds"):
-        value = value.total_seconds()
+        # Without its unit, that of a heading would apply.
+        seconds = value.total_seconds()
+        return None if math.isnan(seconds) else f"{_cell(float(seconds))} s"
+    if isinstance(value, decimal.Decimal):
+        value = int(value) if value.is_finite() and value == value.to_integral_value() else float(value)
     if isinstance(value, float) and not math.isfinite(value):
         # An empty cell is NaN. lamma refuses an infinite number by name.
         return None if math.isnan(value) else str(value)

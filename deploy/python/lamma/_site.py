@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ._command import execute, failure
-from ._frames import is_frame, plain, write_frame
+from ._frames import is_frame, plain, plain_table, write_frame
 from ._socket import LammaError
 
 PathLike = str | os.PathLike[str]
@@ -44,6 +44,9 @@ def write_world(site: World, folder: PathLike) -> Path:
         if isinstance(site, Mapping):
             raise LammaError(error.code, _without_files(str(error), scratch))
         raise error
+    if isinstance(site, Mapping):
+        # The world would remember a temporary file.
+        Path(folder, "generated-from.toml").unlink(missing_ok=True)
     for line in ended.stdout.splitlines():
         if line.startswith("note: "):
             warnings.warn(line.removeprefix("note: "), stacklevel=2)
@@ -60,6 +63,8 @@ def _write_site(site: Mapping[str, Any], file: Path) -> None:
         elif key in _TABLES and isinstance(table, str | os.PathLike):
             # A dict names its CSV files from the working directory.
             content[key] = os.path.abspath(table)
+        elif key in _TABLES:
+            content[key] = plain_table(table, is_distances=key == "distances")
     file.write_text(json.dumps(plain(content), indent=1), encoding="utf-8")
 
 

@@ -135,7 +135,6 @@ class GeneratedWorlds(Experimenting):
         self.assertTrue(Path("solar/robots/robot.pddl").exists())
         write("site.toml", "[places]\na = [0, 0]\n[kinds]\nrover = { speed = 1, skills = ['wash'] }\n"
               "[robots]\nr = { kind = 'rover', at = 'a' }\n[jobs]\n'wash x' = { at = 'a', takes = 1 }")
-        self.assertRegex(lamma("run", "--world=site.toml").stderr, "lamma new --site .*site.toml --world DIR")
         self.ok("new", "--world=solar", "--site=site.toml")
         self.assertFalse(Path("solar/robots/robot.pddl").exists())
 

@@ -1,5 +1,7 @@
 """A table gives the same world from a dict, a CSV file and a DataFrame, or else a message that names the cause."""
 
+import datetime
+import decimal
 import io
 from pathlib import Path
 
@@ -54,6 +56,34 @@ def test_data_frames_and_series_give_the_same_world():
         world(places=pandas.DataFrame({"name": ["shed", None], "x": 0, "y": 0}))
 
 
+@pytest.mark.needs("python:pandas")
+def test_durations_and_decimals_keep_their_values():
+    import pandas
+
+    def with_takes(heading, values):
+        return world(jobs=pandas.DataFrame({"at": "shed", heading: values}, index=["wash a", "wash b"]))
+
+    expected = with_takes("takes", [300, 12.125])
+    assert with_takes("takes (min)", pandas.to_timedelta([300, 12.125], "s")) == expected
+    assert with_takes("takes", [decimal.Decimal("300.000"), decimal.Decimal("12.125")]) == expected
+    nanoseconds = pandas.Timedelta(seconds=12.125).as_unit("ns").to_timedelta64()
+    assert world(jobs={"wash a": {"at": "shed", "takes": datetime.timedelta(minutes=5)}, "wash b": {"at": "shed", "takes": nanoseconds}}) == expected
+
+
+@pytest.mark.needs("python:pandas")
+def test_places_may_be_numbered_from_0_and_distances_may_be_square():
+    import pandas
+
+    def numbered(**tables):
+        return world(chargers=[0], robots={"ox": {"kind": "rover", "at": 0}}, jobs={"wash a": {"at": 1, "takes": 5}, "dry a": {"takes": 5}}, **tables)
+
+    points = [[0, 0], [9, 0]]
+    expected = numbered(places=dict(enumerate(points)), distances={0: {1: 40}})
+    square = pandas.DataFrame([[0, 40], [None, 0]])
+    assert numbered(places=pandas.Series(points), distances=square) == expected
+    assert numbered(places=pandas.Series(points), distances=square.to_dict("series")) == expected
+
+
 @pytest.mark.parametrize(("codec", "encoding", "name"), [("cp1250", "windows-1250", "Łódź"), ("cp1251", "cp1251", "Склад"), ("mac_roman", "macintosh", "Küche")])
 def test_a_code_page_must_be_named(codec, encoding, name):
     jobs = saved(f"name,at,takes\r\nwash {name}1,shed,5\r\n", codec)
@@ -67,10 +97,9 @@ def test_a_code_page_must_be_named(codec, encoding, name):
 @pytest.mark.parametrize(
     ("table", "text", "says"),
     [
-        ("jobs", 'name,at,takes\nwash a1,shed,"90,5"\nwash a2,shed,1.500\n', "line 3: job `wash a2`: `takes` is `1.500`, which is ambiguous"),
-        ("jobs", "name\tat\ttakes\nwash a1\tshed\t90,5\nwash a2\tshed\t1.500\n", "line 3: .* ambiguous"),
-        ("jobs", "name,at,takes\nwash a1,shed,90\nwash a2,shed,1.500\n", "line 3: .* ambiguous"),
-        ("jobs", "name,at,takes\nwash a1,shed,5:00\n", "line 2: .* hours, minutes and seconds"),
+        ("jobs", "name,at,takes\nwash a1,shed,90\nwash a2,shed,1.500\n", "line 3: job `wash a2`: `takes` is `1.500`, which is ambiguous"),
+        ("jobs", "name;at;takes\nwash a1;shed;90,5\nwash a2;shed;1.500\nwash a3;shed;2.5\n", "line 3: .* ambiguous"),
+        ("jobs", "name,at,takes\nwash a1,shed,5:00\n", "line 2: .* 5:00:00 for hours and minutes, or 0:05:00 for"),
         ("jobs", "name,at,takes (kg)\nwash a1,shed,5\n", "line 1: the column `takes` has the unit `kg`"),
         ("jobs", 'name,at,takes,notes\nwash a1,shed,5,"fragile\nwash a2,shed,5,\nwash a3,shed,5,last\n', "line 2: the quotation mark before `fragile`"),
         ("jobs", 'name,at,takes,notes\nwash a1,shed,5,"fragile\nwash a2,shed,5,"big"\n', "line 2: the quotation mark"),
@@ -79,7 +108,7 @@ def test_a_code_page_must_be_named(codec, encoding, name):
         ("places", "name,x,y\nshed,52.09,5.12\nŁódź,52.11,5.21\n", "line 2: .* degrees.* `lat` and `lon`"),
         ("places", "place,x,y\nshed,0,0\n", "line 1: there is no `name` column.* `name,x,y`"),
         ("distances", "from,to,distance\nshed,Łódź,40\nshed,lodz,41\n", "line 3: .* is 41, but line 2 says 40"),
-        ("distances", "from,shed,Łódź\nshed,0,40\n", "line 1: the column `shed` is not expected"),
+        ("distances", "from,to,length\nshed,Łódź,40\n", "line 1: the column `length` is not expected"),
     ],
 )
 def test_a_table_that_could_be_misread_is_refused(table, text, says):

@@ -1,10 +1,8 @@
 //! Writes generated files without overwriting anything that a person has edited.
 
-use std::hash::Hasher;
 use std::path::Path;
 
-use fnv::FnvHasher;
-use lamma_world::{ON_LOST_FILE, WorldError};
+use lamma_world::{ON_LOST_FILE, WorldError, checksum};
 
 use crate::error::Result;
 
@@ -31,10 +29,20 @@ pub(crate) fn write_generated(folder: &Path, files: &[(&str, String)]) -> Result
         let parent = path.parent().unwrap_or(folder);
         std::fs::create_dir_all(parent)
             .map_err(|source| WorldError::Io { path: parent.to_owned(), source })?;
-        let text = format!("{}\n{body}", first_line(name, body));
-        std::fs::write(&path, text).map_err(|source| WorldError::Io { path, source })?;
+        std::fs::write(&path, with_notice(name, body)).map_err(|source| WorldError::Io { path, source })?;
     }
     Ok(())
+}
+
+/// Whether the folder has exactly these files, as [`write_generated`] writes them.
+pub(crate) fn is_generated(folder: &Path, files: &[(&str, String)]) -> bool {
+    files.iter().all(|(name, body)| {
+        std::fs::read_to_string(folder.join(name)).is_ok_and(|text| text == with_notice(name, body))
+    })
+}
+
+fn with_notice(name: &str, body: &str) -> String {
+    format!("{}\n{body}", first_line(name, body))
 }
 
 fn is_unedited(name: &str, text: &str) -> bool {
@@ -42,11 +50,8 @@ fn is_unedited(name: &str, text: &str) -> bool {
 }
 
 fn first_line(name: &str, body: &str) -> String {
-    // FNV-1a, because the standard library's hash may change between releases.
-    let mut hasher = FnvHasher::default();
-    hasher.write(body.as_bytes());
     let comment = if name.ends_with(".toml") { '#' } else { ';' };
-    format!("{comment} {NOTICE} {:016x}", hasher.finish())
+    format!("{comment} {NOTICE} {}", checksum(body.as_bytes()))
 }
 
 #[cfg(test)]

@@ -2,13 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use lamma_world::{WorldError, printable, write_new};
+use lamma_world::{SITE_RECORD_FILE, SiteRecord, WorldError, checksum, printable, write_new};
 
 use crate::check::check;
+use crate::draft::left_out_in;
 use crate::error::list;
-use crate::folder::write_generated;
+use crate::folder::{is_generated, write_generated};
 use crate::moves::{MOST_PLACES_WITH_ALL_PAIRS, Network};
-use crate::read::{parse, read_text};
+use crate::read::{Node, parse, read_text};
 use crate::site::Site;
 use crate::write::{files, used_tools};
 
@@ -28,9 +29,40 @@ pub struct Generated {
     pub notes: Vec<String>,
 }
 
-/// Writes the world of a site file. If the site is refused, nothing is written.
+/// The name and the text of each file of a world.
+type Files = Vec<(&'static str, String)>;
+
+/// Writes the world of a site file, which remembers that file. If the site is refused, nothing is written.
 pub fn generate(file: &Path, folder: &Path) -> Result<Generated, WorldError> {
-    generate_from(file, &read_text(file)?, folder)
+    let text = read_text(file)?;
+    let root = parse(file, &text)?;
+    let record = SiteRecord::of(file, &crate::check::csv_files(&root), folder);
+    let (generated, mut files) = world(file, &text, root, folder)?;
+    // It comes last, so that a world that is only half written still counts as stale.
+    files.push((SITE_RECORD_FILE, record.text()));
+    write_generated(folder, &files)?;
+    Ok(generated)
+}
+
+/// Writes the world into a folder below `parent` that is named after its content, and gives that folder. No later edit of
+/// the site file changes it, so the runs in it stay readable.
+pub fn generate_below(file: &Path, parent: &Path) -> Result<(PathBuf, Generated), WorldError> {
+    let text = read_text(file)?;
+    let (generated, files) = world(file, &text, parse(file, &text)?, parent)?;
+    let folder =
+        parent.join(checksum(String::from_iter(files.iter().map(|(_, text)| text.as_str())).as_bytes()));
+    let unwritable = |source| WorldError::Io { path: folder.clone(), source };
+    if !is_generated(&folder, &files) {
+        // Other commands may be reading or writing the same world, so it appears all at once.
+        let draft = std::fs::create_dir_all(parent)
+            .and_then(|()| tempfile::tempdir_in(parent))
+            .map_err(unwritable)?;
+        write_generated(&draft.path().join("world"), &files)?;
+        if std::fs::rename(draft.path().join("world"), &folder).is_err() && !is_generated(&folder, &files) {
+            write_generated(&folder, &files)?;
+        }
+    }
+    Ok((folder, generated))
 }
 
 /// A site file that comes with lamma.
@@ -54,26 +86,29 @@ impl SiteExample {
     /// Writes its `site.toml` and its world.
     pub fn generate(self, folder: &Path) -> Result<Generated, WorldError> {
         write_new(folder, &[("site.toml", self.text)])?;
-        generate_from(&folder.join("site.toml"), self.text, folder)
+        generate(&folder.join("site.toml"), folder)
     }
 }
 
 /// The CSV files that a site file names.
 pub fn csv_files(file: &Path) -> Result<Vec<PathBuf>, WorldError> {
-    crate::check::csv_files(parse(file, &read_text(file)?)?)
+    Ok(crate::check::csv_files(&parse(file, &read_text(file)?)?))
 }
 
-fn generate_from(file: &Path, text: &str, folder: &Path) -> Result<Generated, WorldError> {
-    let (site, network, namer) = check(parse(file, text)?)?;
+fn world(file: &Path, text: &str, root: Node, folder: &Path) -> Result<(Generated, Files), WorldError> {
+    let (mut site, network, namer) = check(root)?;
+    site.left_out = left_out_in(text);
     let files = files(&site, &network, namer, folder)
         .ok_or_else(|| WorldError::Invalid { path: file.to_owned(), message: TOO_LARGE.into() })?;
-    write_generated(folder, &files)?;
     let notes = notes(&site, &network).iter().map(|note| printable(note)).collect();
-    Ok(Generated { places: site.places.len(), robots: site.robots.len(), jobs: site.jobs.len(), notes })
+    Ok((
+        Generated { places: site.places.len(), robots: site.robots.len(), jobs: site.jobs.len(), notes },
+        files,
+    ))
 }
 
 fn notes(site: &Site, network: &Network) -> Vec<String> {
-    let mut notes = Vec::new();
+    let mut notes = site.notes.clone();
     let verbs = site.verbs.iter().zip(site.jobs_by_verb()).filter(|(_, jobs)| jobs.is_empty());
     let verbs = list(verbs.map(|(verb, _)| verb.label.text.as_str()));
     let used = used_tools(site);
@@ -90,6 +125,17 @@ fn notes(site: &Site, network: &Network) -> Vec<String> {
     let moves = || [false, true].into_iter().filter_map(|flies| network.moves(flies));
     if (!site.lanes.is_empty() || !site.distances.is_empty()) && moves().all(|moves| moves.is_straight) {
         notes.push("left out the lanes, because every robot flies".into());
+    }
+    let mut one_way = site.distances.iter().filter(|lane| !site.leads(lane.to, lane.from));
+    if let Some(lane) = one_way.next() {
+        let [from, to] = [lane.from, lane.to].map(|place| &site.places[place].label.text);
+        let others = match one_way.count() {
+            0 => "is".into(),
+            more => format!("and {more} more are"),
+        };
+        notes.push(format!(
+            "the lane from `{from}` to `{to}` {others} one-way, because the way back is `null`"
+        ));
     }
     if network.moves(true).is_some_and(|moves| !moves.is_straight) {
         notes.push("robots that fly follow `distances`, because the places have no coordinates".into());

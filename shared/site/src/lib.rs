@@ -1,9 +1,10 @@
-//! Turns a site file into a world. It serves `lamma new --site` and studies, and is not a stable interface.
+//! Turns a site file into a world. It serves `lamma new --site`, `--world` and studies, and is not a stable interface.
 //!
 //! `read` parses TOML, JSON and CSV into one tree whose values know their lines. `check` builds a `Site` from the
 //! tree, and refuses a site whose jobs cannot be done. `write` produces the PDDL. `docs/sites.md` describes the format.
 
 mod check;
+mod draft;
 mod error;
 mod folder;
 mod generate;
@@ -15,4 +16,5 @@ mod site;
 mod tests;
 mod write;
 
-pub use generate::{Generated, SiteExample, csv_files, generate};
+pub use draft::{SiteNumber, left_out_rules, numbers, with_left_out};
+pub use generate::{Generated, SiteExample, csv_files, generate, generate_below};

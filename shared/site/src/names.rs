@@ -49,7 +49,7 @@ impl Label {
             )));
         }
         // A name may consist of signs, such as emoji.
-        match key(text).or_else(|| key(&deunicode(text))) {
+        match key(&with_signs_as_words(text)).or_else(|| key(&deunicode(text))) {
             Some(key) => {
                 let text = text.nfc().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
                 Ok(Label { text, name: pddl_name(&key), key, at: at.clone() })
@@ -57,6 +57,54 @@ impl Label {
             None => Err(at.error(format!("`{text}` cannot be a name: it needs a letter or a digit"))),
         }
     }
+
+    /// Refuses another spelling of `first`, for names that nothing declares. It might be meant as a different name.
+    pub(crate) fn check_spelling(&self, first: &Label, noun: &str) -> Result<()> {
+        let letters = |label: &Label| {
+            String::from_iter(label.text.nfkc().flat_map(char::to_uppercase).filter(|it| !it.is_whitespace()))
+        };
+        if self.text == first.text || letters(self) == letters(first) {
+            return Ok(());
+        }
+        Err(self.at.error(format!(
+            "the {noun} `{}` differs from `{}` on {} only in punctuation or accents: use one spelling, or rename one \
+             if they are different {noun}s",
+            self.text,
+            first.text,
+            first.at.seen_from(&self.at)
+        )))
+    }
+}
+
+/// Spells out the signs that tell names apart, as in "Level -1", "A+" and "C#". Other punctuation only separates words.
+fn with_signs_as_words(text: &str) -> String {
+    let letters = Vec::from_iter(text.nfkc());
+    let mut spelt = String::new();
+    for (at, &letter) in letters.iter().enumerate() {
+        let back = |steps: usize| at.checked_sub(steps).map_or(' ', |at| letters[at]);
+        let next = letters.get(at + 1).copied();
+        let is_word_end = (back(1).is_alphanumeric() || back(1) == letter)
+            && next.is_none_or(|next| !next.is_alphanumeric());
+        let is_before_number = next.is_some_and(|next| next.is_ascii_digit());
+        let word = match letter {
+            '-' | '−' | '–' if is_before_number && " ([,;:=/".contains(back(1)) => "minus",
+            // A hyphen before a space stands for the rest of a compound, as in "in- and outbound".
+            '-' | '−' | '–' if back(1).is_alphanumeric() && next.is_none_or(|next| ")]".contains(next)) => {
+                "minus"
+            }
+            '+' if is_before_number || is_word_end => "plus",
+            '#' if is_word_end => "sharp",
+            '*' if is_word_end => "star",
+            // After a longer word, it is an apostrophe or a quotation mark.
+            '\'' | '’' | '′' if is_word_end && (back(2) == ' ' || letter == '′') => "prime",
+            _ => {
+                spelt.push(letter);
+                continue;
+            }
+        };
+        spelt.extend([" ", word, " "]);
+    }
+    spelt
 }
 
 pub(crate) fn is_reserved(name: &str) -> bool {
@@ -159,6 +207,28 @@ mod tests {
         let names = ["north-field", "cafe-grosse", "b-7-b", "n7", "a-b-c", "lodz", "sklad-2", "thord"];
         assert_eq!(texts.map(|text| pddl_name(&key(text).unwrap())), names);
         assert_eq!(["", "()"].map(key), [None, None]);
+    }
+
+    #[test]
+    fn signs_are_part_of_a_name_and_hyphens_are_not() {
+        for (text, name) in [
+            ("Level -1", "level-minus-1"),
+            ("Level (−1)", "level-minus-1"),
+            ("-1", "minus-1"),
+            ("L+1", "l-plus-1"),
+            ("blood A-", "blood-a-minus"),
+            ("C++", "c-plus-plus"),
+            ("C#", "c-sharp"),
+            ("Gate A'", "gate-a-prime"),
+            ("Level-1", "level-1"),
+            ("Hall - 1", "hall-1"),
+            ("in- and outbound", "in-and-outbound"),
+            ("R+D #2", "r-d-2"),
+            ("Nurses' Room 'A'", "nurses-room-a"),
+            ("台车-1", "tai-che-1"),
+        ] {
+            assert_eq!(pddl_name(&key(&with_signs_as_words(text)).unwrap()), name, "{text}");
+        }
     }
 
     #[test]

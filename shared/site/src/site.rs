@@ -7,6 +7,8 @@ use crate::names::Label;
 
 /// The verb of a job that moves its object.
 pub(crate) const CARRY: &str = "carry";
+/// In seconds. A step must take time, so this stands for a duration of 0.
+pub(crate) const SHORTEST_STEP: f64 = 0.001;
 /// The actions that lamma adds by itself.
 pub(crate) const BUILT_IN: [&str; 7] =
     ["drive", "fly", "recharge", "change-tool", "pick-up", "put-down", "drop-load"];
@@ -16,7 +18,7 @@ pub(crate) struct Site {
     pub places: Vec<Place>,
     /// The ends of each two-way lane.
     pub lanes: Vec<(usize, usize)>,
-    /// The lanes of the table of distances in both directions, sorted by their ends.
+    /// Each open direction of the lanes in the table of distances, sorted by their ends.
     pub distances: Vec<Lane>,
     pub chargers: Vec<usize>,
     pub kinds: Vec<Kind>,
@@ -25,6 +27,10 @@ pub(crate) struct Site {
     pub verbs: Vec<Verb>,
     pub objects: Vec<Object>,
     pub jobs: Vec<Job>,
+    /// Sentences about what is declared to no effect.
+    pub notes: Vec<String>,
+    /// The user's rules that a drafted site does not express.
+    pub left_out: Vec<String>,
 }
 
 pub(crate) struct Place {
@@ -191,8 +197,14 @@ impl Site {
         &self.objects[object].label.name
     }
 
-    pub(crate) fn has_distance(&self, from: usize, to: usize) -> bool {
+    /// Whether the table of distances has a lane in this direction.
+    pub(crate) fn leads(&self, from: usize, to: usize) -> bool {
         self.distances.binary_search_by_key(&(from, to), |lane| (lane.from, lane.to)).is_ok()
+    }
+
+    /// The same for either direction.
+    pub(crate) fn has_distance(&self, a: usize, b: usize) -> bool {
+        self.leads(a, b) || self.leads(b, a)
     }
 
     /// Each robot with its kind.

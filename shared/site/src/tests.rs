@@ -1,5 +1,7 @@
 //! The whole way from a file to the world's text. `deploy/lamma/tests/e2e/sites.rs` runs the worlds.
 
+mod tables;
+
 use std::fs;
 
 use lamma_world::World;

@@ -95,12 +95,17 @@ impl Files {
     }
 }
 
+/// Whether a path that is given as a world has the name of a site file.
+pub fn is_site_file(path: &Path) -> bool {
+    let is_named = |name: &str| path.file_name().is_some_and(|own| own.eq_ignore_ascii_case(name));
+    path.extension().is_some_and(|it| it.eq_ignore_ascii_case("toml") || it.eq_ignore_ascii_case("json"))
+        && !is_named("world.toml")
+        && !path.is_dir()
+}
+
 /// What to do if a file is named in place of a world's folder.
 fn advice_on_file(file: &Path) -> String {
-    let is_site =
-        file.extension().is_some_and(|it| it.eq_ignore_ascii_case("toml") || it.eq_ignore_ascii_case("json"))
-            && !file.file_name().is_some_and(|name| name.eq_ignore_ascii_case("world.toml"));
-    if is_site {
+    if is_site_file(file) {
         let file = file.display();
         format!(
             "this is a file, but a world is a folder. If it is a site file, generate its world with `lamma new --site \

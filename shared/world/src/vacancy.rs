@@ -1,4 +1,4 @@
-//! Frees the places of robots that are taken out of a world before it starts.
+//! Frees the places of robots that are taken out of a world.
 //!
 //! A place that holds one robot has a fact or a counter that says so, such as `(free ?p)`. A move changes it at its origin,
 //! and changes it the other way at its target. Without the change at the origin, the place would stay blocked for good.
@@ -6,7 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, AssignOp, Atom, Decimal, Effect, GroundAtom, Init, NumericExpr, Term};
+use lamma_pddl::ast::{
+    Action, AssignOp, Atom, Decimal, Domain, Effect, GroundAtom, Init, NumericExpr, Term, TypedName,
+};
 use lamma_pddl::multi_agent::TeamTask;
 
 use crate::hierarchy::Hierarchy;
@@ -105,18 +107,23 @@ impl<'a> Departure<'a> {
     }
 }
 
-/// Changes the initial state as if these robots had driven off. A fact stays as it is where another robot stays.
-pub(crate) fn vacate(task: &mut TeamTask, gone: &BTreeSet<Name>) {
-    let hierarchy = Hierarchy::new(&task.domain.types);
-    let objects = task.objects.iter().chain(&task.domain.constants);
+/// The facts that hold or fail, and the amounts that counters gain, once the robots that are `gone` have driven off. A
+/// fact stays as it is where another robot stays.
+fn departures<'f>(
+    domain: &Domain,
+    objects: &[TypedName],
+    positions: &(impl Iterator<Item = &'f GroundAtom> + Clone),
+    gone: &BTreeSet<Name>,
+) -> (BTreeMap<GroundAtom, bool>, BTreeMap<GroundAtom, f64>) {
+    let hierarchy = Hierarchy::new(&domain.types);
+    let objects = objects.iter().chain(&domain.constants);
     let types = BTreeMap::from_iter(objects.map(|object| (&object.name, &object.types)));
     let is_of =
         |object: &Name, wanted: &[Name]| types.get(object).is_some_and(|own| hierarchy.fits(own, wanted));
     // By fact or counter, and by robot: several moves may lead away from one place.
     let mut changes: BTreeMap<GroundAtom, BTreeMap<Name, Change>> = BTreeMap::new();
-    for departure in task.domain.actions.iter().filter_map(Departure::of) {
-        for item in &task.init {
-            let Init::Fact(position) = item else { continue };
+    for departure in domain.actions.iter().filter_map(Departure::of) {
+        for position in positions.clone() {
             let Some((robot, own)) = departure.at(position, is_of) else { continue };
             for (atom, change) in own {
                 changes.entry(atom).or_default().insert(robot.clone(), change);
@@ -136,6 +143,24 @@ pub(crate) fn vacate(task: &mut TeamTask, gone: &BTreeSet<Name>) {
             }
         }
     }
+    (facts, amounts)
+}
+
+/// What each counter of a place gains when a robot with these facts is taken off the map.
+pub fn vacated_counters(
+    domain: &Domain,
+    objects: &[TypedName],
+    robot: &Name,
+    facts: &[GroundAtom],
+) -> BTreeMap<GroundAtom, f64> {
+    departures(domain, objects, &facts.iter(), &BTreeSet::from([robot.clone()])).1
+}
+
+/// Changes the initial state as if these robots had driven off.
+pub(crate) fn vacate(task: &mut TeamTask, gone: &BTreeSet<Name>) {
+    let initial =
+        task.init.iter().filter_map(|item| if let Init::Fact(fact) = item { Some(fact) } else { None });
+    let (facts, amounts) = departures(&task.domain, &task.objects, &initial, gone);
     task.init.retain(|item| !matches!(item, Init::Fact(fact) if facts.contains_key(fact)));
     task.init.extend(facts.into_iter().filter(|(_, holds)| *holds).map(|(fact, _)| Init::Fact(fact)));
     for item in &mut task.init {

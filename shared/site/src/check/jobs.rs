@@ -27,9 +27,10 @@ pub(super) fn read(
         let verb = verbs.index_of(&verb)?;
         let entry = objects.entry(object.key.clone());
         let index = entry.index();
-        let (object, known) = entry.or_insert((object, None));
+        let (first, known) = entry.or_insert_with(|| (object.clone(), None));
+        object.check_spelling(first, "object")?;
         if let Some(location) = location(row, verbs.get(verb), places)? {
-            locate(object, known, location, label)?;
+            locate(first, known, location, label)?;
         }
         let mut job = new_job(label.clone(), verb, index, staff.takes(row, &verbs.get(verb).takes)?, verbs)?;
         job.by = staff.by(row)?.or(job.by);

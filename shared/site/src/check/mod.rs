@@ -10,6 +10,7 @@ mod order;
 mod places;
 mod reach;
 mod row;
+mod skills;
 mod staff;
 mod table;
 mod team;
@@ -20,35 +21,34 @@ use std::path::PathBuf;
 use encoding_rs::{Encoding, UTF_8};
 
 use self::row::Row;
-use self::table::{JOBS, KINDS, PLACES, ROBOTS, TOOLS, TOP_KEYS, Table, WORK, csv_file};
+pub(crate) use self::row::number;
+use self::table::{JOBS, KINDS, PLACES, ROBOTS, TOOLS, TOP_KEYS, Table, WORK, csv_file, drop_placeholders};
 use crate::error::Result;
 use crate::moves::Network;
 use crate::names::Namer;
-use crate::read::{Node, Value};
+use crate::read::{Node, Value, plain_key};
 use crate::site::Site;
 
-fn top(root: Node) -> Result<Row> {
-    Row::new("the site".into(), root, &TOP_KEYS)
-}
-
 /// The CSV files that a site file names.
-pub(crate) fn csv_files(root: Node) -> Result<Vec<PathBuf>> {
-    let top = top(root)?;
+pub(crate) fn csv_files(root: &Node) -> Vec<PathBuf> {
+    let Value::Table(entries) = &root.value else { return Vec::new() };
     let tables = [PLACES, KINDS, ROBOTS, TOOLS, WORK, JOBS].map(|schema| schema.table);
-    Ok(tables.into_iter().chain(["distances"]).filter_map(|table| csv_file(top.get(table)?)).collect())
+    let find = |table: &str| entries.iter().find(|entry| plain_key(&entry.key) == table);
+    tables.into_iter().chain(["distances"]).filter_map(|table| csv_file(&find(table)?.node)).collect()
 }
 
 /// The site, its moves, and the PDDL names that its verbs and objects have taken.
 pub(crate) fn check(root: Node) -> Result<(Site, Network, Namer)> {
-    let mut top = top(root)?;
+    let mut top = Row::new("the site".into(), root, &TOP_KEYS)?;
     let encoding = encoding(&top)?;
     let mut places = Table::take(&mut top, &PLACES, encoding)?;
-    let kinds = Table::take(&mut top, &KINDS, encoding)?;
-    let robots = Table::take(&mut top, &ROBOTS, encoding)?;
-    let tools = Table::take(&mut top, &TOOLS, encoding)?;
-    let work = Table::take(&mut top, &WORK, encoding)?;
-    let jobs = Table::take(&mut top, &JOBS, encoding)?;
+    let mut kinds = Table::take(&mut top, &KINDS, encoding)?;
+    let mut robots = Table::take(&mut top, &ROBOTS, encoding)?;
+    let mut tools = Table::take(&mut top, &TOOLS, encoding)?;
+    let mut work = Table::take(&mut top, &WORK, encoding)?;
+    let mut jobs = Table::take(&mut top, &JOBS, encoding)?;
     let distances = distances::read(&top, &mut places, encoding)?;
+    drop_placeholders([&mut places, &mut kinds, &mut robots, &mut tools, &mut work, &mut jobs]);
     for (table, schema) in [(&places, PLACES), (&kinds, KINDS), (&robots, ROBOTS), (&jobs, JOBS)] {
         if table.iter().next().is_none() {
             return Err(top.error(format!("there are no {0}: list at least one under [{0}]", schema.table)));
@@ -70,6 +70,7 @@ pub(crate) fn check(root: Node) -> Result<(Site, Network, Namer)> {
     let mut verbs = verbs::Verbs::read(&work, &tools, &places, &mut staff)?;
     (site.objects, site.jobs) = jobs::read(&jobs, &mut verbs, &places, &mut staff)?;
     site.verbs = verbs.finish(&site.jobs)?;
+    site.notes = skills::check(&site, &kinds)?;
     let namer = naming::assign(&mut site)?;
     let sorted = order::check(&mut site)?;
     discovery::hide_dependants(&mut site, &sorted)?;

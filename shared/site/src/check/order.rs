@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lamma_world::WorldError;
 
 use crate::error::{Result, list};
-use crate::site::{Location, Site};
+use crate::site::{Job, Location, SHORTEST_STEP, Site};
 
 /// The time between two steps of a plan that depend on each other.
 const GAP: f64 = 0.001;
@@ -34,8 +34,8 @@ pub(super) fn check(site: &mut Site) -> Result<Vec<usize>> {
         sorted.push(index);
         let job = &site.jobs[index];
         let start = after[index].iter().map(|&first| ends[first]).fold(job.earliest.unwrap_or(0.0), f64::max);
-        let is_carried = matches!(site.objects[job.object].location, Location::Carried { .. });
-        ends[index] = start + job.takes.shortest() * if is_carried { 2.0 } else { 1.0 };
+        let takes = if is_instant(job) { 0.0 } else { job.takes.shortest() };
+        ends[index] = start + takes * f64::from(steps(site, job));
         if let Some(deadline) = job.deadline.filter(|deadline| *deadline < ends[index] - ROUNDING) {
             return Err(job.label.at.error(format!(
                 "job `{}` cannot end before its deadline of {deadline} s: it starts at {start} s at the earliest, and \
@@ -58,15 +58,27 @@ pub(super) fn check(site: &mut Site) -> Result<Vec<usize>> {
     Ok(sorted)
 }
 
+/// Whether the job has a duration of 0, so that it fits into any window.
+fn is_instant(job: &Job) -> bool {
+    job.takes.shortest() <= SHORTEST_STEP
+}
+
+fn steps(site: &Site, job: &Job) -> u32 {
+    if matches!(site.objects[job.object].location, Location::Carried { .. }) { 2 } else { 1 }
+}
+
 /// Appointments that follow each other without a break would be impossible, since plans have a gap between such steps. Their
 /// deadlines move by these gaps. `spans` has the earliest start and end of each job.
 fn leave_room_for_gaps(site: &mut Site, mut spans: Vec<(f64, f64, usize)>) {
     let ticks = |time: f64| (time / GAP).round() as u64;
-    spans.sort_by(|a, b| a.0.total_cmp(&b.0));
+    spans.sort_by(|a, b| a.0.total_cmp(&b.0).then((a.1 > a.0).cmp(&(b.1 > b.0))));
     // For each time: the most gaps before a job that starts then.
     let mut gaps_before = BTreeMap::new();
     for (start, end, job) in spans {
-        let gaps: u64 = gaps_before.get(&ticks(start)).copied().unwrap_or(0);
+        let mut gaps: u64 = gaps_before.get(&ticks(start)).copied().unwrap_or(0);
+        if is_instant(&site.jobs[job]) {
+            gaps += ticks(SHORTEST_STEP * f64::from(steps(site, &site.jobs[job])));
+        }
         let after = gaps_before.entry(ticks(end)).or_default();
         *after = (gaps + 1).max(*after);
         let needed = ticks(end) + gaps;

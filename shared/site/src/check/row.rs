@@ -6,7 +6,8 @@ use lamma_world::WorldError;
 
 use crate::error::{Origin, Result, list, suggest};
 use crate::names::Label;
-use crate::read::{Entry, Node, Notation, Parsed, Quantity, Value};
+use crate::read::{Entry, Node, Notation, Parsed, Quantity, Value, is_placeholder, is_remark, plain_key};
+use crate::site::SHORTEST_STEP;
 
 /// The limits of every number. Within them, durations and sums keep their precision.
 pub(super) const LARGEST: f64 = 1e8;
@@ -32,7 +33,12 @@ impl Row {
             }
         };
         for Entry { key, node } in entries {
-            let Some(known) = keys.iter().find(|known| known.eq_ignore_ascii_case(key.trim())) else {
+            let plain = plain_key(&key);
+            // In TOML, a table such as `[notes]` would swallow the keys below it.
+            if is_remark(&plain) && !matches!(node.value, Value::Table(_)) {
+                continue;
+            }
+            let Some(known) = keys.iter().find(|known| **known == plain) else {
                 let advice = format!("the keys are {}", list(keys.iter().copied()));
                 let hint = suggest(&key, keys.iter().copied(), advice);
                 return Err(row.error_at(&node.at, format!("there is no key `{key}`; {hint}")));
@@ -64,6 +70,17 @@ impl Row {
         Some(self.cells.remove(index).1)
     }
 
+    /// Removes the cells such as `NA` and `-`, except where one of these keys of `names` can be meant.
+    pub(crate) fn drop_placeholders(&mut self, names: &[String]) {
+        self.cells.retain(|(key, node)| match &node.value {
+            Value::Text(text) | Value::Cell(text, _) if is_placeholder(text) => {
+                let takes_names = Quantity::of(key).is_none() && *key != "flies";
+                takes_names && Label::new(text, &node.at).is_ok_and(|label| names.contains(&label.key))
+            }
+            _ => true,
+        });
+    }
+
     /// The first of these keys that the row has.
     pub(crate) fn first_of<'a>(&self, keys: &[&'a str]) -> Option<&'a str> {
         keys.iter().copied().find(|key| self.get(key).is_some())
@@ -78,6 +95,14 @@ impl Row {
         self.get(key).map(|node| self.at_least(SMALLEST, key, node)).transpose()
     }
 
+    pub(crate) fn duration(&self, key: &str) -> Result<Option<f64>> {
+        self.get(key).map(|node| self.seconds(key, node)).transpose()
+    }
+
+    fn seconds(&self, key: &str, node: &Node) -> Result<f64> {
+        Ok(self.at_least(0.0, key, node)?.max(SHORTEST_STEP))
+    }
+
     /// A number under a key, or one of several.
     fn at_least(&self, least: f64, key: &str, node: &Node) -> Result<f64> {
         let problem = match number(&node.value, Quantity::of(key).unwrap_or(Quantity::Points)) {
@@ -89,12 +114,14 @@ impl Row {
         Err(self.error_at(&node.at, format!("`{key}` {problem}")))
     }
 
-    /// Two times in ascending order: a list, or one text with a semicolon between them.
+    /// Two times in ascending order: a list, or one text with a semicolon or a dash between them.
     pub(crate) fn interval(&self, key: &str) -> Result<Option<[f64; 2]>> {
         let Some(node) = self.get(key) else { return Ok(None) };
         let parts = match &node.value {
             Value::List(items) => items.clone(),
-            _ => scalar(node).unwrap_or_default().split(';').map(|text| part(node, text)).collect(),
+            _ => {
+                scalar(node).unwrap_or_default().split([';', '-', '–']).map(|text| part(node, text)).collect()
+            }
         };
         if let [first, last] = &parts[..] {
             let times = [self.at_least(0.0, key, first)?, self.at_least(0.0, key, last)?];
@@ -110,8 +137,8 @@ impl Row {
         ))
     }
 
-    /// The positive numbers of a table, or of a text such as `drone=20;rover=35`. `None` if the key has neither.
-    pub(crate) fn named_numbers(&self, key: &str) -> Result<Option<Vec<(Label, f64)>>> {
+    /// The durations of a table, or of a text such as `drone=20;rover=35`. `None` if the key has neither.
+    pub(crate) fn named_durations(&self, key: &str) -> Result<Option<Vec<(Label, f64)>>> {
         let Some(node) = self.get(key) else { return Ok(None) };
         let entries = match &node.value {
             Value::Table(entries) => entries.clone(),
@@ -130,7 +157,7 @@ impl Row {
         };
         let mut pairs = Vec::new();
         for Entry { key: name, node } in entries.iter().filter(|it| !matches!(it.node.value, Value::Null)) {
-            pairs.push((Label::new(name, &node.at)?, self.at_least(SMALLEST, key, node)?));
+            pairs.push((Label::new(name, &node.at)?, self.seconds(key, node)?));
         }
         Ok(Some(pairs))
     }
@@ -202,7 +229,7 @@ fn part(node: &Node, text: &str) -> Node {
     Node { at: node.at.clone(), value }
 }
 
-pub(super) fn number(value: &Value, quantity: Quantity) -> Parsed<f64> {
+pub(crate) fn number(value: &Value, quantity: Quantity) -> Parsed<f64> {
     match value {
         Value::Number(number) => Ok(*number),
         Value::Text(text) => Notation::PLAIN.parse(text, quantity),

@@ -33,8 +33,8 @@ impl<'a> Staff<'a> {
 
     /// A row's `takes`. Durations for some kinds leave the `inherited` ones of the others as they are.
     pub fn takes(&self, row: &Row, inherited: &Takes) -> Result<Takes> {
-        let Some(pairs) = row.named_numbers("takes")? else {
-            return Ok(row.positive("takes")?.map_or_else(|| inherited.clone(), Takes::always));
+        let Some(pairs) = row.named_durations("takes")? else {
+            return Ok(row.duration("takes")?.map_or_else(|| inherited.clone(), Takes::always));
         };
         let (mut takes, mut given) = (inherited.clone(), BTreeSet::new());
         for (label, seconds) in pairs {

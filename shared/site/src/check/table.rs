@@ -6,9 +6,9 @@ use encoding_rs::{Encoding, UTF_8};
 use indexmap::IndexMap;
 
 use super::row::Row;
-use crate::error::{Result, list, suggest};
+use crate::error::{Origin, Result, list, suggest};
 use crate::names::Label;
-use crate::read::{Entry, Node, Sheet, Value, read_table};
+use crate::read::{Entry, Node, Sheet, Value, is_placeholder, read_table};
 
 /// What a table holds.
 pub(super) struct Schema {
@@ -111,6 +111,10 @@ impl Table {
         self.rows.get_index_of(&label.key)
     }
 
+    pub(crate) fn label(&self, index: usize) -> &Label {
+        &self.rows[index].0
+    }
+
     pub fn iter(&self) -> impl Iterator<Item = (&Label, &Row)> {
         self.rows.values().map(|(label, row)| (label, row))
     }
@@ -145,12 +149,26 @@ impl Table {
     }
 }
 
+/// Treats `NA` and the like as empty cells, unless a table has a row of that name.
+pub(super) fn drop_placeholders(tables: [&mut Table; 6]) {
+    let labels = tables.iter().flat_map(|table| table.iter()).map(|(label, _)| label);
+    let names =
+        Vec::from_iter(labels.filter(|label| is_placeholder(&label.text)).map(|label| label.key.clone()));
+    for (_, row) in tables.into_iter().flat_map(|table| table.rows.values_mut()) {
+        row.drop_placeholders(&names);
+    }
+}
+
 fn entries(node: Node, schema: &Schema, encoding: &'static Encoding) -> Result<Vec<Entry>> {
     let Schema { table, keys, most_rows, .. } = schema;
     match (existing_csv_file(&node, table)?, node.value) {
         (Some(file), _) => {
             let (text, example) = (read_table(&file, encoding)?, format!("name,{}", keys[..2].join(",")));
-            let entries = Sheet::new(&file, &text, &["name", "id"], &example, *most_rows)?.entries()?;
+            let Some(sheet) = Sheet::with_keys(&file, &text, (&["name", "id"], 1), *most_rows)? else {
+                let at = Origin { file: file.into(), line: 1 };
+                return Err(at.error(format!("there is no `name` column: start the file with a header such as `{example}`")));
+            };
+            let entries = sheet.entries()?;
             // A spreadsheet saves a letter that the code page lacks as a question mark.
             match entries.iter().find(|entry| encoding != UTF_8 && entry.key.contains('?')) {
                 Some(Entry { key, node }) => Err(node.at.error(format!(

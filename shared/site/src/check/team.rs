@@ -41,7 +41,7 @@ pub(super) fn lanes(top: &Row, places: &Table) -> Result<Vec<(usize, usize)>> {
 pub(super) fn kinds(table: &Table, has_chargers: bool) -> Result<Vec<Kind>> {
     let mut kinds = Vec::new();
     for (label, row) in table.iter() {
-        let battery = match (row.positive("range")?, row.positive("recharge")?) {
+        let battery = match (row.positive("range")?, row.duration("recharge")?) {
             (None, None) => None,
             (Some(range), Some(recharge)) if has_chargers => Some(Battery { range, recharge }),
             (Some(_), Some(_)) => {
@@ -87,7 +87,7 @@ pub(super) fn tools(table: &Table, places: &Table) -> Result<Vec<Tool>> {
         tools.push(Tool {
             label: label.clone(),
             rack: places.find(&row.required_name("at", "the place of the tool's rack")?, row)?,
-            takes: row.positive("takes")?.unwrap_or(TOOL_CHANGE),
+            takes: row.duration("takes")?.unwrap_or(TOOL_CHANGE),
         });
     }
     Ok(tools)

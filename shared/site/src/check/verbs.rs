@@ -7,6 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::suggest::nearest;
 
 use super::row::Row;
+use super::skills::comma_advice;
 use super::staff::Staff;
 use super::table::{Table, WORK};
 use crate::error::Result;
@@ -40,6 +41,9 @@ impl Verbs {
     /// The index of a job's verb, which need not have a row in `[work]`.
     pub(crate) fn index_of(&mut self, label: &Label) -> Result<usize> {
         if let Some(index) = self.verbs.get_index_of(&label.key) {
+            if index >= self.listed {
+                label.check_spelling(&self.get(index).label, "verb")?;
+            }
             return Ok(index);
         }
         if self.verbs.len() == WORK.most_rows {
@@ -134,7 +138,7 @@ fn read_verb(
         if word.text.contains(['{', '}']) {
             return Err(row.error(format!("`also` lists words without braces: correct `{}`", word.text)));
         }
-        verb.also.push(word.text);
+        verb.also.extend(word.text.split(',').map(str::trim).filter(|it| !it.is_empty()).map(String::from));
     }
     if let Some(done) = row.name("done")? {
         verb.done = done.key;
@@ -152,7 +156,11 @@ fn read_crew(row: &Row, verb: &mut Verb) -> Result<()> {
         ));
     }
     let own = if verb.shares_robots { "needs" } else { "crew" };
-    let skills = Vec::from_iter(row.names(own)?.into_iter().map(|skill| skill.key));
+    let skills = row.names(own)?;
+    if let Some(skill) = skills.iter().find(|skill| skill.text.contains(',')) {
+        return Err(row.error_at(&skill.at, comma_advice(own, skill)));
+    }
+    let skills = Vec::from_iter(skills.into_iter().map(|skill| skill.key));
     if skills.len() > LARGEST_CREW && !verb.shares_robots {
         return Err(row.error(format!("a crew can have at most {LARGEST_CREW} robots")));
     }

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use csv::{ReaderBuilder, StringRecord};
 
+use super::keys::{is_remark, plain_key};
 use super::number::{Notation, Quantity, decimal_mark};
 use super::tree::{Entry, Node, Value};
 use crate::error::{Origin, Result};
@@ -13,8 +14,6 @@ const SEPARATORS: [u8; 4] = *b"|\t;,";
 /// The header must be among this many rows at the top.
 const MOST_TITLE_ROWS: usize = 20;
 
-/// Columns for people. Any other unknown column is refused, since it may be a key under another name.
-const REMARKS: [&str; 7] = ["note", "notes", "comment", "comments", "remark", "remarks", "description"];
 /// What spreadsheets call a last row of sums.
 const TOTALS: [&str; 18] = [
     "total",
@@ -48,63 +47,77 @@ pub(crate) struct Sheet<'t> {
 }
 
 pub(crate) struct Column {
-    /// In lower case and without its unit.
+    /// In lower case and without its unit. The heading of a place in a square table is as it was written.
     pub key: String,
+    /// What its numbers measure, if it has numbers.
+    pub quantity: Option<Quantity>,
     pub notation: Notation,
 }
 
 impl<'t> Sheet<'t> {
-    /// The header is the first row with one of the `leading` keys. `most_rows` limits the rows below it.
-    pub fn new(
+    /// A table whose header is the first row that has `least` of the `leading` keys. `most_rows` limits the rows below it.
+    pub fn with_keys(
         file: &Path,
         text: &'t str,
-        leading: &[&str],
-        example: &str,
+        (leading, least): (&[&str], usize),
         most_rows: usize,
-    ) -> Result<Sheet<'t>> {
-        let file: Rc<Path> = Rc::from(file);
-        let is_header =
-            |row: &StringRecord| row.iter().any(|cell| leading.contains(&heading(cell).0.as_str()));
-        let headers = SEPARATORS.into_iter().filter_map(|separator| {
-            let mut rows = rows(text, separator).take(MOST_TITLE_ROWS).enumerate();
-            let (index, (line, header)) = rows.find(|(_, (_, row))| is_header(row))?;
-            Some((separator, (index + 1, line), header))
-        });
-        let Some((separator, top, header)) = headers.max_by_key(|(_, _, header)| header.len()) else {
-            return Err(Origin { file, line: 1 }.error(format!(
-                "there is no `{}` column: start the file with a header such as `{example}`",
-                leading[0]
-            )));
+    ) -> Result<Option<Sheet<'t>>> {
+        let is_header = |row: &StringRecord| {
+            row.iter().filter(|cell| leading.contains(&heading(cell).0.as_str())).count() >= least
         };
-        let mut sheet = Sheet { file, text, separator, top, columns: Vec::new() };
+        let Some((sheet, header)) = Sheet::find(file, text, |rows| rows.iter().position(is_header)) else {
+            return Ok(None);
+        };
         let at = sheet.header_line();
         sheet.check_quotes(&header, &at)?;
+        let mut columns = Vec::new();
         for cell in &header {
             let (key, unit) = heading(cell);
-            let unit = match (unit, Quantity::of(&key)) {
+            let quantity = Quantity::of(&key);
+            let unit = match (unit, quantity) {
                 (Some(unit), Some(quantity)) => quantity
                     .factor(unit)
                     .map_err(|problem| at.error(format!("the column `{key}` {problem}")))?,
                 _ => 1.0,
             };
-            sheet.columns.push(Column { key, notation: Notation { mark: None, unit } });
+            columns.push(Column { key, quantity, notation: Notation { unit, ..Notation::UNKNOWN } });
         }
+        sheet.with_columns(columns, most_rows).map(Some)
+    }
+
+    /// A sheet without columns, and its header. `position` finds that among the first rows, for one separator.
+    pub(super) fn find(
+        file: &Path,
+        text: &'t str,
+        position: impl Fn(&[StringRecord]) -> Option<usize>,
+    ) -> Option<(Sheet<'t>, StringRecord)> {
+        let headers = SEPARATORS.into_iter().filter_map(|separator| {
+            let (lines, mut rows): (Vec<_>, Vec<_>) = rows(text, separator).take(MOST_TITLE_ROWS).unzip();
+            let index = position(&rows)?;
+            Some((separator, (index + 1, lines[index]), rows.swap_remove(index)))
+        });
+        let (separator, top, header) = headers.max_by_key(|(_, _, header)| header.len())?;
+        Some((Sheet { file: Rc::from(file), text, separator, top, columns: Vec::new() }, header))
+    }
+
+    /// Checks the rows, and learns the decimal mark from them.
+    pub(super) fn with_columns(mut self, columns: Vec<Column>, most_rows: usize) -> Result<Sheet<'t>> {
+        self.columns = columns;
         let mut numbers = String::new();
-        for (index, (at, row)) in sheet.rows().enumerate() {
+        for (index, (at, row)) in self.rows().enumerate() {
             if index == most_rows {
                 return Err(at.error(format!("this table can have at most {most_rows} rows")));
             }
-            sheet.check_quotes(&row, &at)?;
-            for (cell, _) in row.iter().zip(&sheet.columns).filter(|(_, it)| Quantity::of(&it.key).is_some())
-            {
+            self.check_quotes(&row, &at)?;
+            for (cell, _) in row.iter().zip(&self.columns).filter(|(_, column)| column.quantity.is_some()) {
                 numbers.extend([cell, " "]);
             }
         }
         let mark = decimal_mark(&numbers);
-        for column in &mut sheet.columns {
+        for column in &mut self.columns {
             column.notation.mark = mark;
         }
-        Ok(sheet)
+        Ok(self)
     }
 
     pub(crate) fn header_line(&self) -> Origin {
@@ -126,7 +139,7 @@ impl<'t> Sheet<'t> {
         let mut cells = Vec::new();
         for (index, cell) in row.iter().map(str::trim).enumerate().filter(|(_, cell)| !cell.is_empty()) {
             match self.columns.get(index).filter(|column| !column.key.is_empty()) {
-                Some(column) if REMARKS.contains(&column.key.as_str()) => {}
+                Some(column) if is_remark(&column.key) => {}
                 Some(column) => cells.push((column, cell)),
                 // pandas and R write the numbers of the rows in a first column without a heading.
                 None if index == 0 && cell.parse::<usize>().is_ok() => {}
@@ -161,12 +174,8 @@ impl<'t> Sheet<'t> {
             };
             entries.push(Entry { key, node: Node { at, value: Value::Table(cells) } });
         }
-        if let [_, .., Entry { key, node }] = &entries[..]
-            && TOTALS.contains(&key.to_lowercase().trim_end_matches(':'))
-        {
-            return Err(node.at.error(format!(
-                "the last row, `{key}`, seems to be a sum: delete it, or move it up if `{key}` is a name"
-            )));
+        if let [_, .., Entry { key, node }] = &entries[..] {
+            check_last_row(key, &node.at)?;
         }
         Ok(entries)
     }
@@ -194,12 +203,21 @@ impl<'t> Sheet<'t> {
     }
 }
 
+pub(super) fn check_last_row(name: &str, at: &Origin) -> Result<()> {
+    if !TOTALS.contains(&name.to_lowercase().trim_end_matches(':')) {
+        return Ok(());
+    }
+    Err(at.error(format!(
+        "the last row, `{name}`, seems to be a sum: delete it, or move it up if `{name}` is a name"
+    )))
+}
+
 /// The key and the unit of a heading such as `Takes (s)`.
-fn heading(cell: &str) -> (String, Option<&str>) {
+pub(super) fn heading(cell: &str) -> (String, Option<&str>) {
     let cell = cell.trim();
     match cell.strip_suffix([')', ']']).and_then(|open| open.split_once(['(', '['])) {
-        Some((key, unit)) => (key.trim().to_lowercase(), Some(unit)),
-        None => (cell.to_lowercase(), None),
+        Some((key, unit)) => (plain_key(key), Some(unit)),
+        None => (plain_key(cell), None),
     }
 }
 

@@ -2,7 +2,9 @@
 
 mod csv;
 mod json;
+mod keys;
 mod number;
+mod square;
 mod text;
 mod toml;
 mod tree;
@@ -13,7 +15,9 @@ use std::rc::Rc;
 use lamma_world::WorldError;
 
 pub(crate) use self::csv::Sheet;
+pub(crate) use self::keys::{is_placeholder, is_remark, plain_key};
 pub(crate) use self::number::{Notation, Parsed, Quantity};
+pub(crate) use self::square::Square;
 pub(crate) use self::text::{read_table, read_text};
 pub(crate) use self::tree::{Entry, Node, Value};
 use crate::error::Result;

@@ -62,13 +62,17 @@ impl Quantity {
 pub(crate) struct Notation {
     /// The decimal mark, if the file shows which one it uses.
     pub mark: Option<char>,
+    /// Whether the other mark then separates thousands.
+    pub has_thousands: bool,
     /// The size of the unit of a number that has none.
     pub unit: f64,
 }
 
 impl Notation {
-    /// That of TOML and JSON.
-    pub const PLAIN: Notation = Notation { mark: Some('.'), unit: 1.0 };
+    /// That of TOML and JSON. Their own numbers have a point in every country, so they do not settle a comma in a text.
+    pub const PLAIN: Notation = Notation { mark: Some('.'), has_thousands: false, unit: 1.0 };
+    /// That of a CSV file, until its numbers show the mark.
+    pub const UNKNOWN: Notation = Notation { mark: None, has_thousands: true, unit: 1.0 };
 
     /// Reads a number with or without a unit. A time may have several parts, as in `1 h 30 min` and `1:30:00`.
     pub fn parse(self, text: &str, quantity: Quantity) -> Parsed<f64> {
@@ -85,11 +89,9 @@ impl Notation {
                 return Err(no_number());
             }
             if tail.starts_with(':') && quantity == Quantity::Time {
-                let advice = "write hours, minutes and seconds, as in 0:05:00, or a unit, as in 5 min";
-                return Ok(sign * (sum + clock(rest).ok_or_else(|| format!("is `{plain}`: {advice}"))?));
+                return Ok(sign * (sum + clock(rest).ok_or_else(|| wrong_clock(&plain))?));
             }
-            // No angle has thousands.
-            let number = decimal(digits, self.mark, quantity != Quantity::Angle)?.ok_or_else(no_number)?;
+            let number = decimal(digits, self, quantity)?.ok_or_else(no_number)?;
             if tail.is_empty() {
                 return if is_first { Ok(sign * scaled(number, self.unit)) } else { Err(no_number()) };
             }
@@ -111,7 +113,14 @@ impl Notation {
 pub(super) fn decimal_mark(cells: &str) -> Option<char> {
     let mut found = None;
     for digits in cells.split(|it: char| !it.is_ascii_digit() && it != '.' && it != ',') {
-        if let Shape::Decimal(mark) = shape(digits)
+        let is_grouped = |mark: char| digits.split(mark).skip(1).filter(|group| group.len() == 3).count() > 1;
+        let mark = match shape(digits) {
+            Shape::Decimal(mark) => Some(mark),
+            Shape::Whole if is_grouped(',') => Some('.'),
+            Shape::Whole if is_grouped('.') => Some(','),
+            _ => None,
+        };
+        if let Some(mark) = mark
             && digits.ends_with(|it: char| it.is_ascii_digit())
             && *found.get_or_insert(mark) != mark
         {
@@ -174,14 +183,18 @@ fn shape(digits: &str) -> Shape {
 }
 
 /// `None` if it is no number.
-fn decimal(digits: &str, decimal_mark: Option<char>, has_thousands: bool) -> Parsed<Option<f64>> {
+fn decimal(digits: &str, notation: Notation, quantity: Quantity) -> Parsed<Option<f64>> {
     let (whole, fraction) = match shape(digits) {
         Shape::Whole => (digits, None),
-        Shape::Ambiguous(mark) if has_thousands && decimal_mark != Some(mark) => {
-            let whole = digits.replace(mark, "");
-            return Err(format!(
-                "is `{digits}`, which is ambiguous: write {whole}, or {digits}0 for a fraction"
-            ));
+        // No angle has thousands.
+        Shape::Ambiguous(mark) if quantity != Quantity::Angle && notation.mark != Some(mark) => {
+            if notation.mark.is_none() || !notation.has_thousands {
+                let whole = digits.replace(mark, "");
+                return Err(format!(
+                    "is `{digits}`, which is ambiguous: write {whole}, or {digits}0 for a fraction"
+                ));
+            }
+            (digits, None)
         }
         Shape::Ambiguous(mark) | Shape::Decimal(mark) => {
             digits.rsplit_once(mark).map_or((digits, None), |(whole, fraction)| (whole, Some(fraction)))
@@ -211,11 +224,25 @@ fn clock(text: &str) -> Option<f64> {
         .then(|| f64::from(hours) * 3600.0 + f64::from(minutes) * 60.0 + seconds)
 }
 
+/// What is wrong with a time that has a colon, and is not `H:MM:SS`.
+fn wrong_clock(text: &str) -> String {
+    let parts = text.split_once(':').and_then(|(a, b)| a.parse::<u32>().ok().zip(b.parse::<u32>().ok()));
+    match parts {
+        Some((first, last @ ..60)) => format!(
+            "is `{text}`, which is ambiguous: write {first}:{last:02}:00 for hours and minutes, or {}:{:02}:{last:02} for \
+             minutes and seconds",
+            first / 60,
+            first % 60
+        ),
+        _ => format!("is `{text}`: write hours, minutes and seconds, as in 0:05:00, or a unit, as in 5 min"),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const UNKNOWN: Notation = Notation { mark: None, unit: 1.0 };
+    const UNKNOWN: Notation = Notation::UNKNOWN;
 
     #[test]
     fn times_are_read_in_their_usual_forms() {
@@ -256,6 +283,7 @@ mod tests {
         let mark = |cells: &[&str]| decimal_mark(&cells.join(" "));
         assert_eq!(mark(&["1.500", "90,5"]), Some(','));
         assert_eq!(mark(&["1.500", "0.250"]), Some('.'));
+        assert_eq!(mark(&["1,500", "1,250,000"]), Some('.'));
         assert_eq!([mark(&["1.500", "90"]), mark(&["2.5", "90,5"])], [None, None]);
     }
 }

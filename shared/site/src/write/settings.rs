@@ -21,6 +21,9 @@ pub(super) fn settings<'a>(
     if site.jobs.iter().any(|job| site.verbs[job.verb].is_carry()) {
         let _ = writeln!(text, "on_lost = \"{ON_LOST}\"");
     }
+    if !site.left_out.is_empty() {
+        let _ = writeln!(text, "left_out = {}", Value::from(site.left_out.clone()));
+    }
     let mut labels = Vec::from_iter(objects.map(|label| (&label.name, &label.text)));
     labels.extend(symbols.kinds.iter().map(|(&kind, name)| (name, &site.kinds[kind].label.text)));
     labels.extend(symbols.respelled.iter().map(|(name, written)| (name, written)));

@@ -134,7 +134,9 @@ impl Symbols {
     }
 }
 
-/// A name without the number at its end.
+/// A name without the number at its end, and without that number's sign.
 fn stem(name: &str) -> &str {
-    name.trim_end_matches(|it: char| it.is_ascii_digit() || "-_ ".contains(it))
+    let stem = name.trim_end_matches(|it: char| it.is_ascii_digit() || "-+_ ".contains(it));
+    let unsigned = stem.strip_suffix("-minus").or(stem.strip_suffix("-plus"));
+    unsigned.filter(|_| stem != name).unwrap_or(stem)
 }
