@@ -178,6 +178,8 @@ pub struct Arbiter {
     completes_observations: bool,
     /// False only while the journal of a release is replayed that completed them without the table of roles.
     follows_loads: bool,
+    /// False only while the journal of a release is replayed that changed only an added or removed object's own facts.
+    completes_objects: bool,
     /// False only while the journal of a release is replayed that left a returning robot off the map.
     undoes_losses: bool,
     /// The true world state, hidden facts included.
@@ -285,6 +287,7 @@ impl Arbiter {
             variables: variables.map(OnceLock::from).unwrap_or_default(),
             completes_observations: true,
             follows_loads: true,
+            completes_objects: true,
             undoes_losses: true,
             numbers: Numbers::of(&state),
             open: OpenSteps::default(),

@@ -37,6 +37,7 @@ mod cost_tests;
 mod descriptions;
 mod events;
 mod loads;
+mod locks;
 mod numbers;
 mod observation;
 mod open_step;

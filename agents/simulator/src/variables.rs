@@ -161,6 +161,25 @@ impl Variables {
         result
     }
 
+    /// What follows when an object is removed with these facts: its place, or the hand that held it, becomes free.
+    pub(crate) fn vacancies(&self, gone: &Name, deleted: &[GroundAtom], facts: &Facts) -> Observation {
+        let mut observation = Observation::default();
+        for old in deleted {
+            for variable in self.variables_of(old) {
+                let vacancy = match variable {
+                    Variable::Keyed(group, key) => self.default_value(&self.groups[group], &key, old),
+                    Variable::Zone(zone) => Some(self.zones.vacancy(zone).clone()),
+                };
+                if let Some(vacancy) = vacancy.filter(|vacancy| !vacancy.args.contains(gone))
+                    && self.rivals(&vacancy, facts).iter().all(|rival| rival.args.contains(gone))
+                {
+                    observation.imply(&vacancy);
+                }
+            }
+        }
+        observation
+    }
+
     /// The one value that actions exchange for `old` in both directions, such as a free place for an occupied one.
     fn default_value(&self, group: &Group, key: &[Name], old: &GroundAtom) -> Option<GroundAtom> {
         let successors = group.successors.get(&old.predicate).filter(|successors| successors.len() == 1)?;

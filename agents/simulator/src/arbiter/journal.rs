@@ -90,6 +90,9 @@ pub(super) enum Entry {
         /// That included what follows for the robots' loads.
         #[serde(default)]
         follows_loads: bool,
+        /// An added robot was idle, and a removed object freed its place.
+        #[serde(default)]
+        completes_objects: bool,
     },
     /// An experiment has intervened.
     Injected { at: Tick, what: Injection, version: u64 },
@@ -151,6 +154,7 @@ impl Arbiter {
             version: 0,
             completes: true,
             follows_loads: true,
+            completes_objects: true,
         });
     }
 
@@ -195,10 +199,11 @@ impl Arbiter {
                 self.undoes_losses = *undoes_losses;
                 self.close_epoch(recording, grant.clone(), *at_once || *carry_over && !self.temporal);
             }
-            Entry::Outside { at, input, completes, follows_loads, .. } => {
+            Entry::Outside { at, input, completes, follows_loads, completes_objects, .. } => {
                 self.now = *at;
                 self.completes_observations = *completes;
                 self.follows_loads = *follows_loads;
+                self.completes_objects = *completes_objects;
                 self.apply_outside(recording, input.clone());
             }
             Entry::Injected { at, what, .. } => {
@@ -264,6 +269,7 @@ impl Arbiter {
         let log = self.replay_records(records.iter().copied().enumerate().skip(first))?;
         self.completes_observations = true;
         self.follows_loads = true;
+        self.completes_objects = true;
         self.undoes_losses = true;
         if !records.is_empty() {
             self.say_vocabulary();

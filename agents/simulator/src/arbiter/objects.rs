@@ -15,10 +15,12 @@ use lamma_protocol::codec::MAX_FACT_TABLE_BYTES;
 use lamma_protocol::message::{AddedRobot, Object, ObjectChanges, ObjectEdit};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, EQUIPMENT, StepIndex, is_channel};
+use lamma_world::vacated_counters;
 use thiserror::Error;
 
 use super::Arbiter;
 use crate::config::{AgentSpec, Site, WorldConfig};
+use crate::locks::locks;
 use crate::observation::{Observation, ObservationError};
 use crate::open_step::ground_act;
 use crate::record;
@@ -76,6 +78,7 @@ pub(super) struct Declared {
     owners: BTreeMap<AgentId, Name>,
     /// For each type, the skills that most of its robots have.
     skills: BTreeMap<Name, BTreeSet<Name>>,
+    locks: Vec<Name>,
 }
 
 pub(super) struct Interpreters {
@@ -98,6 +101,7 @@ impl Declared {
         let slots = (0..).map(AgentId).zip(config.agents.iter().map(|robot| robot.name.clone()));
         Declared {
             site,
+            locks: locks(config, timing),
             owners: slots.filter(|(_, name)| !name.as_str().is_empty()).collect(),
             domain: config.domain.clone(),
             timing: timing.clone(),
@@ -217,13 +221,14 @@ impl Arbiter {
     ) -> Result<(Observation, Option<AddedRobot>), ObjectError> {
         let declared = self.declared.as_ref().ok_or(ObjectError::Fixed)?;
         let name = Name::new(&object.name);
-        let stated = self.observable.parse(&self.interpreter, facts)?;
+        let mut stated = self.observable.parse(&self.interpreter, facts)?;
         let is_robot = declared.is_robot(&self.interpreter, &name, &stated);
         if !is_robot && self.ids.contains_key(&name) {
             return Err(ObjectError::OnlyRobot(object.name.clone()));
         }
         let robot = is_robot.then(|| self.new_robot(declared, object)).transpose()?;
         if is_robot {
+            self.idle_facts(declared, object).iter().for_each(|fact| stated.imply(fact));
             self.note_robots(Some(&name));
         } else if self.concerns_only(&name, &stated) {
             return Ok((self.checked(stated)?, None));
@@ -233,6 +238,36 @@ impl Arbiter {
             self.note_robots(None);
         }
         Ok((completed?, robot))
+    }
+
+    /// The facts that say that a new robot is not busy: those that all robots of its type have at the start.
+    fn idle_facts(&self, declared: &Declared, robot: &Object) -> Vec<GroundAtom> {
+        let objects = declared.objects.iter().chain(&declared.domain.constants);
+        let peers =
+            objects.filter(|it| type_of(it) == robot.object_type.as_str() && self.ids.contains_key(&it.name));
+        let fact = |lock: &Name, name: &Name| GroundAtom::new(lock.clone(), [name.clone()]);
+        let mut facts = Vec::new();
+        for lock in declared.locks.iter().filter(|_| self.completes_objects) {
+            if peers.clone().all(|peer| self.start.facts.contains(&fact(lock, &peer.name))) {
+                facts.push(fact(lock, &Name::new(&robot.name)));
+            }
+        }
+        facts
+    }
+
+    /// What an object frees that is about to be removed with these facts.
+    fn freed_by(&self, name: &Name, deleted: &[GroundAtom]) -> Observation {
+        let Some(declared) = self.declared.as_ref().filter(|_| self.completes_objects) else {
+            return Observation::default();
+        };
+        let mut freed = self.variables().vacancies(name, deleted, &self.state.facts);
+        if self.ids.contains_key(name) {
+            let objects = declared.living(&self.objects);
+            for (counter, amount) in vacated_counters(&declared.domain, &objects, name, deleted) {
+                freed.values.extend(self.state.values.get(&counter).map(|value| (counter, value + amount)));
+            }
+        }
+        freed
     }
 
     fn change_interpreters(&mut self, removed: &[Name], added: &[TypedName]) -> Result<(), ObjectError> {
@@ -270,6 +305,7 @@ impl Arbiter {
         let own = declared.objects.iter().filter(|object| object.name == name);
         let own = Vec::from_iter(own.map(|object| object.name.to_string()));
         let deleted = self.facts_naming(&name, !own.is_empty());
+        let freed = self.freed_by(&name, &deleted);
         self.change_interpreters(std::slice::from_ref(&name), &[])?;
         let mut changes = self.take_objects();
         let added = changes.added.iter().find(|object| name == object.name.as_str());
@@ -293,7 +329,11 @@ impl Arbiter {
         self.numbers.forget(&name);
         self.hide_new_objects(&BTreeSet::new());
         self.watch_anew();
-        let change = Change { deleted, ..Change::default() };
+        let mut change = Change::default();
+        if !freed.facts.is_empty() || !freed.values.is_empty() {
+            change = self.impose_as(&freed, false);
+        }
+        change.deleted.extend(deleted);
         self.objects_changed(&change, edit);
         if self.state.values.len() == numbers {
             self.note_difference(&change);

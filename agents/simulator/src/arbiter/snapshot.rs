@@ -79,7 +79,7 @@ impl Arbiter {
             reported_at: _, heard: _, granted: _, held: _,
             // Only for publishing, logging and journalling.
             changed_at: _, repeat_at: _, listen_at: _, release_at: _, outputs: _, since_whole: _,
-            completes_observations: _, follows_loads: _, undoes_losses: _,
+            completes_observations: _, follows_loads: _, completes_objects: _, undoes_losses: _,
             // Found again when it is needed.
             predicates_of_added: _, prepared: _,
         } = self;
