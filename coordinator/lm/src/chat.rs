@@ -287,8 +287,20 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             schema: ("site", SiteRequest::schema()),
             subject: Subject { instruction: request.description.to_owned(), ..Subject::default() },
         };
-        let read = |text: &str| request.read(text).map_err(|error| vec![error]);
-        self.insist(query, Deadline::within(time), cancel, &read)?.unless_refused()
+        // Differences in the numbers go back once. They may be false alarms, so those that remain are only marked.
+        let doubted = RefCell::new(None);
+        let read = |text: &str| {
+            let (draft, differences) = request.read(text).map_err(|error| vec![error])?;
+            if differences.is_empty() || doubted.borrow().is_some() {
+                return Ok(draft);
+            }
+            doubted.replace(Some(draft));
+            Err(differences)
+        };
+        match self.insist(query, Deadline::within(time), cancel, &read).and_then(Said::unless_refused) {
+            Err(error) if !matches!(error, LmError::Cancelled) => doubted.take().ok_or(error),
+            drafted => drafted,
+        }
     }
 
     fn stand_in(&self) -> Option<StandIn> {

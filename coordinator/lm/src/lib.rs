@@ -77,7 +77,7 @@ pub use reading::request::{ObjectView, Request, RobotView};
 pub use reading::restrictions::{Ban, Instrument, Prohibition, Restrictions};
 pub use reading::risk::Risk;
 pub use reading::stand_in::StandIn;
-pub use site_draft::{INVENTED, SiteDraft, SiteRequest};
+pub use site_draft::{DraftNumber, INVENTED, SiteDraft, SiteRequest};
 pub use world::built_in::grammar::{Heard, Question, read, read_back, samples};
 pub use world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
 pub use world::dialogue::correction::{corrected, may_correct};

@@ -1,7 +1,10 @@
 //! Has a chat model turn a description in English into a site file.
 
+mod amounts;
+
 use std::collections::BTreeSet;
 use std::fmt::Write;
+use std::ops::Range;
 
 use lamma_chat::json::json_part;
 use lamma_chat::repair::wrong_format;
@@ -9,21 +12,11 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use toml::de::{DeTable, DeValue};
 
+use self::amounts::{Amount, amounts};
 use crate::prompting::schema::object;
-use crate::world::words::words;
 
 /// The comment on a line with a number that the description does not give.
 pub const INVENTED: &str = "# invented";
-
-/// Units, and the factors that turn them into the file's: as an amount, and as the denominator of a speed.
-const CONVERSIONS: [(&str, &[f64]); 4] = [
-    ("min mins minute minutes", &[60.0, 1.0 / 60.0]),
-    ("h hr hrs hour hours", &[3600.0, 1.0 / 3.6]),
-    ("kmh kph", &[1.0 / 3.6]),
-    ("km kilometre kilometres kilometer kilometers t ton tons tonne tonnes", &[1000.0]),
-];
-/// How many words after a number may belong to its unit, as in "5 or 6 km per hour".
-const UNIT_WORDS: usize = 5;
 
 const TASK: &str = r#"Turn a description of a site into a site file in TOML. Answer with JSON: {"site": TEXT OF THE FILE, "left_out": [RULE, …]}
 
@@ -40,16 +33,27 @@ pub struct SiteRequest<'a> {
     pub format: &'a str,
     /// The user's words.
     pub description: &'a str,
-    /// Says what is wrong with a draft. That is sent back to the model.
-    pub check: &'a dyn Fn(&SiteDraft) -> Result<(), String>,
+    /// Gives the numbers of a draft, or says what is wrong with it. That is sent back to the model.
+    pub check: &'a dyn Fn(&SiteDraft) -> Result<Vec<DraftNumber>, String>,
+}
+
+/// A number of a draft.
+#[derive(Clone, Copy, Debug)]
+pub struct DraftNumber {
+    /// From 1. `None` if it only follows from other numbers.
+    pub line: Option<usize>,
+    /// Its size in its unit.
+    pub value: f64,
+    /// `s`, `m`, `m/s` or `kg`, or empty.
+    pub unit: &'static str,
 }
 
 /// A site file for the user to review. It names no other file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SiteDraft {
-    /// The TOML, with the rules that are left out as comments at its end.
+    /// The TOML.
     pub text: String,
-    /// The rules of the description that it does not express.
+    /// The rules of the description that it does not express, and the sentences whose numbers it lacks.
     pub left_out: Vec<String>,
 }
 
@@ -75,14 +79,12 @@ impl SiteRequest<'_> {
         )
     }
 
-    /// The draft in an answer, or what is wrong with it.
-    pub(crate) fn read(&self, text: &str) -> Result<SiteDraft, String> {
+    /// The draft in an answer and how its numbers differ from the description's, or what is wrong with it.
+    pub(crate) fn read(&self, text: &str) -> Result<(SiteDraft, Vec<String>), String> {
         let body = json_part(text).ok_or("the answer contains no JSON object")?;
         let answer: Answer = serde_json::from_str(body).map_err(wrong_format)?;
         let table =
             DeTable::parse(&answer.site).map_err(|error| format!("the site is not valid TOML: {error}"))?;
-        let mut offsets = Vec::new();
-        let said = numbers_in(self.description);
         for (key, value) in table.get_ref() {
             // A text in the place of a table is the name of a CSV file.
             if !matches!(value.get_ref(), DeValue::Table(_) | DeValue::Array(_)) {
@@ -91,56 +93,72 @@ impl SiteRequest<'_> {
                     key.get_ref()
                 ));
             }
-            find_unsaid(value, &said, &mut offsets);
         }
-        let lines = BTreeSet::from_iter(offsets.iter().map(|&at| answer.site[..at].matches('\n').count()));
-        let mut text = String::new();
-        for (number, line) in answer.site.lines().enumerate() {
-            let is_unmarked = lines.contains(&number) && !line.contains(INVENTED);
-            let _ =
-                writeln!(text, "{line}{}", if is_unmarked { format!("  {INVENTED}") } else { String::new() });
-        }
-        let left_out = Vec::from_iter(answer.left_out.iter().map(|rule| rule.replace(char::is_control, " ")));
-        if !left_out.is_empty() {
-            let _ = writeln!(
-                text,
-                "\n# This file does not express these rules:\n# - {}",
-                left_out.join("\n# - ")
-            );
-        }
-        let draft = SiteDraft { text, left_out };
-        (self.check)(&draft).map(|()| draft)
+        let mut draft = SiteDraft { text: answer.site.clone(), left_out: answer.left_out };
+        let (numbers, said) = ((self.check)(&draft)?, amounts(self.description));
+        let mut differences = self.list_missing(&mut draft, &said, &numbers);
+        differences.extend(mark_invented(&mut draft, &said, &numbers));
+        Ok((draft, differences))
     }
-}
 
-/// The numbers of a description, without their signs. One with a unit also counts as converted.
-fn numbers_in(description: &str) -> Vec<f64> {
-    let (words, mut numbers) = (words(description), Vec::new());
-    for (at, word) in words.iter().enumerate() {
-        let Some(number) = word.value().map(f64::abs) else { continue };
-        numbers.push(number);
-        for (units, factors) in CONVERSIONS {
-            if words[at + 1..].iter().take(UNIT_WORDS).any(|word| word.is(units)) {
-                numbers.extend(factors.iter().map(|factor| number * factor));
+    /// Adds the sentences whose numbers the draft lacks to the rules that it leaves out, and says so for the model.
+    fn list_missing(&self, draft: &mut SiteDraft, said: &[Amount], numbers: &[DraftNumber]) -> Vec<String> {
+        let excused = Vec::from_iter(draft.left_out.iter().flat_map(|rule| amounts(rule)));
+        // A number without a unit may be part of a name.
+        let names =
+            amounts(&String::from_iter(draft.text.lines().flat_map(|line| [without_comment(line), "\n"])));
+        let mut differences = Vec::new();
+        for amount in said.iter().filter(|amount| amount.is_needed && !amount.is_zero()) {
+            if numbers.iter().any(|number| amount.fits(number.value, number.unit))
+                || amount.is_among(&excused)
+                || amount.unit.is_none() && amount.is_among(&names)
+            {
+                continue;
             }
+            let (written, sentence) =
+                (&self.description[amount.span.clone()], sentence(self.description, &amount.span));
+            draft.left_out.push(format!("\"{written}\" in: {sentence}"));
+            differences.push(format!(
+                "the site lacks \"{written}\" of \"{sentence}\": add it in seconds, metres or metres per second, or list \
+                 its rule under \"left_out\""
+            ));
         }
+        differences
     }
-    numbers
 }
 
-/// Adds the offsets of the numbers that follow from none that was said. A model does not mark all that it makes up.
-fn find_unsaid(value: &toml::Spanned<DeValue<'_>>, said: &[f64], offsets: &mut Vec<usize>) {
-    let number: Option<f64> = match value.get_ref() {
-        DeValue::Table(table) => return table.values().for_each(|it| find_unsaid(it, said, offsets)),
-        DeValue::Array(items) => return items.iter().for_each(|it| find_unsaid(it, said, offsets)),
-        DeValue::Integer(number) => number.as_str().parse().ok(),
-        DeValue::Float(number) => number.as_str().parse().ok(),
-        // A duration with its unit.
-        DeValue::String(text) if !text.contains('\n') => {
-            text.split_once(' ').and_then(|(it, _)| it.parse().ok())
+/// Marks the lines with a number that follows from none that was said, and says so for the model.
+fn mark_invented(draft: &mut SiteDraft, said: &[Amount], numbers: &[DraftNumber]) -> Vec<String> {
+    let is_unsaid =
+        |it: &&DraftNumber| it.value != 0.0 && !said.iter().any(|amount| amount.fits(it.value, it.unit));
+    let unsaid = Vec::from_iter(numbers.iter().filter(is_unsaid));
+    let (mut text, mut differences) = (String::new(), Vec::new());
+    for (number, line) in (1..).zip(draft.text.lines()) {
+        let own = unsaid.iter().filter(|it| it.line == Some(number));
+        let own =
+            BTreeSet::from_iter(own.map(|it| format!("{} {}", it.value, it.unit).trim_end().to_owned()));
+        if own.is_empty() || line.contains(INVENTED) {
+            let _ = writeln!(text, "{line}");
+        } else {
+            let _ = writeln!(text, "{line}  {INVENTED}");
+            differences.push(format!(
+                "line {number} has {}, which the description does not give: correct it, or end the line with `{INVENTED}`",
+                Vec::from_iter(own).join(" and ")
+            ));
         }
-        _ => None,
-    };
-    let follows = |number: f64| number == 0.0 || said.iter().any(|it| (it - number.abs()).abs() <= 0.01 * it);
-    offsets.extend(number.filter(|&it| !follows(it)).map(|_| value.span().start));
+    }
+    draft.text = text;
+    differences
+}
+
+fn without_comment(line: &str) -> &str {
+    line.split_once("# ").map_or(line, |(code, _)| code)
+}
+
+/// The sentence around a part of a text, on one line.
+fn sentence(text: &str, part: &Range<usize>) -> String {
+    let ends = [". ", ".\n", "! ", "? ", "\n\n", "\n- "];
+    let start = ends.iter().filter_map(|end| Some(text[..part.start].rfind(end)? + end.len())).max();
+    let end = ends.iter().filter_map(|end| Some(part.end + text[part.end..].find(end)? + 1)).min();
+    Vec::from_iter(text[start.unwrap_or(0)..end.unwrap_or(text.len())].split_whitespace()).join(" ")
 }

@@ -147,6 +147,20 @@ impl Command {
         )
     }
 
+    /// The `--world` on which it begins new work. `lamma up` is not among these, since it may also resume a team.
+    pub(crate) fn world_of_new_work(&self) -> Option<&std::path::Path> {
+        match self {
+            Command::Run(run) | Command::Solve(SolveArgs { run }) => run.world.as_deref(),
+            Command::Prepare(args) => args.run.world.as_deref(),
+            Command::Mcp(args) => args.world.as_deref(),
+            #[cfg(feature = "experiments")]
+            Command::Experiment(ExperimentCommand::Fault(args)) => args.world.as_deref(),
+            #[cfg(feature = "experiments")]
+            Command::Experiment(ExperimentCommand::Scale(args)) => args.world.as_deref(),
+            _ => None,
+        }
+    }
+
     /// Whether it joins or relays a run over TLS.
     #[cfg(feature = "zenoh")]
     pub(crate) fn uses_tls(&self) -> bool {

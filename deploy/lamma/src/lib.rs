@@ -27,6 +27,7 @@ use std::process::ExitCode;
 use anstream::{AutoStream, ColorChoice};
 use clap::{CommandFactory, Parser};
 use lamma_team::error::Failure;
+use lamma_team::stale_world::refuse_stale;
 use lamma_team::text::plain;
 use lamma_team::{exit, json};
 use tracing_subscriber::filter::Targets;
@@ -78,6 +79,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
     if command.uses_tls() {
         tls::use_one_io_thread()?;
     }
+    command.world_of_new_work().map_or(Ok(()), refuse_stale)?;
     match command {
         Command::Run(args) => commands::run::run(&args, false),
         Command::Solve(args) => commands::run::run(&args.run, true),

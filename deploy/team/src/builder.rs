@@ -17,6 +17,7 @@ use crate::run::members::robots;
 use crate::run::spec::RunSpec;
 use crate::run::user_world::UserWorld;
 use crate::run::world::{Household, Task, World, WorldSource};
+use crate::stale_world::refuse_stale;
 use crate::team::machines::language_model;
 use crate::{Transport, exit, json};
 
@@ -83,6 +84,7 @@ impl Team {
 
     /// The robots of a world folder, with the goal of its problem unless another task is set.
     pub fn world(folder: impl AsRef<Path>) -> Result<Team, Error> {
+        refuse_stale(folder.as_ref())?;
         Ok(RunSpec::new(WorldSource::of_world(UserWorld::folder(folder.as_ref())?, None)?).into())
     }
 

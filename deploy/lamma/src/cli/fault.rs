@@ -40,7 +40,7 @@ pub struct FaultArgs {
     /// A robot that is not in the catalogue, as for `lamma run`.
     #[arg(long, value_name = "ROBOT", requires = "scene", help_heading = "Task")]
     pub robot: Vec<String>,
-    /// Folder of your own world; see `lamma new --world`.
+    /// A site file, or the folder of your own world; see `lamma new --world`.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["pddl", "codmap", "tasks"], help_heading = "Task")]
     pub world: Option<PathBuf>,
     /// PDDL goal to use instead of an instruction or the problem's goal.

@@ -36,7 +36,7 @@ pub struct ShowArgs {
     /// A scene such as FloorPlan6, or a robot such as robot17, in any letter case.
     #[arg(required_unless_present = "world", conflicts_with = "world")]
     pub name: Option<String>,
-    /// A world folder: show its robots, what they can achieve, and any unreachable goals.
+    /// A world folder or a site file: show its robots, what they can achieve, and any unreachable goals.
     #[arg(long, value_name = "DIR")]
     pub world: Option<std::path::PathBuf>,
     /// PDDL goal to check instead of the problem's goal.

@@ -7,7 +7,7 @@ use clap::Args;
 // See `Command::Mcp`.
 #[derive(Debug, Args)]
 pub struct McpArgs {
-    /// Folder of the world that the agent can inspect and plan in.
+    /// Folder or site file of the world that the agent can inspect and plan in.
     #[arg(long, value_name = "DIR", conflicts_with = "run")]
     pub world: Option<PathBuf>,
     /// PDDL types whose objects are robots, separated by commas [default: the world's agent types].

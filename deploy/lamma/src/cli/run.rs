@@ -49,8 +49,8 @@ pub struct RunArgs {
     /// Who takes part.
     #[command(flatten)]
     pub team: TeamArgs,
-    /// Folder of your own world, which contains problem.pddl and either domain.pddl or robots/NAME.pddl. See `lamma new
-    /// --world`.
+    /// A site file, or the folder of your own world, which contains problem.pddl and either domain.pddl or
+    /// robots/NAME.pddl. See `lamma new --world`.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["pddl", "codmap"], help_heading = "Task")]
     pub world: Option<PathBuf>,
     /// PDDL goal, such as "(tote-at tote1 bay3)", to use instead of an instruction or the problem's goal.

@@ -23,7 +23,7 @@ pub struct ScaleArgs {
     /// Household scene. Each team is formed as with `lamma run --team N`.
     #[arg(long)]
     pub scene: Option<String>,
-    /// Folder of a world. A team of size N consists of the world's first N robots.
+    /// Folder or site file of a world. A team of size N consists of the world's first N robots.
     #[arg(long, value_name = "DIR")]
     pub world: Option<PathBuf>,
     /// Example world to generate, with one map for all team sizes: warehouse, hospital, assembly or traffic.

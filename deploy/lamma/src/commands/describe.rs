@@ -5,8 +5,9 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_lm::{INVENTED, LmError, SiteDraft, SiteRequest};
+use lamma_lm::{DraftNumber, INVENTED, LmError, SiteDraft, SiteRequest};
 use lamma_protocol::{counted, shell_word};
+use lamma_site::SiteNumber;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::team::machines::language_model;
@@ -50,14 +51,24 @@ pub fn draft(args: &NewArgs, file: &Path, folder: &Path) -> Result<u8, Failure> 
     };
     let mut model = language_model(&model_of(args), args.seed).map_err(|why| needs_model(&why))?;
     let (site, unwritten) = (&own[0], RefCell::new(None));
+    let write = |draft: &SiteDraft| {
+        let text = lamma_site::with_left_out(&draft.text, &draft.left_out);
+        let written = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(site, text));
+        written.map_err(|error| Failure::io("write", site, &error))
+    };
     let check = |draft: &SiteDraft| {
-        if let Err(error) = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(site, &draft.text)) {
+        if let Err(failure) = write(draft) {
             // No other answer would help.
-            unwritten.replace(Some(Failure::io("write", site, &error)));
-            return Ok(());
+            unwritten.replace(Some(failure));
+            return Ok(Vec::new());
         }
-        let generated = lamma_site::generate(site, folder);
-        generated.map(drop).map_err(|error| error.to_string().replace(&site.display().to_string(), "site"))
+        let numbers = lamma_site::generate(site, folder).and_then(|_| lamma_site::numbers(site));
+        let numbers =
+            numbers.map_err(|error| error.to_string().replace(&site.display().to_string(), "site"))?;
+        Ok(numbers
+            .into_iter()
+            .map(|SiteNumber { line, value, unit }| DraftNumber { line, value, unit })
+            .collect())
     };
     let request = SiteRequest { format: &format(), description: &description, check: &check };
     let drafted = model.site(&request, TIME, &AtomicBool::new(false));
@@ -68,11 +79,16 @@ pub fn draft(args: &NewArgs, file: &Path, folder: &Path) -> Result<u8, Failure> 
     let regenerate = format!("lamma new --world {at} --site {site_at}");
     match drafted {
         Ok(draft) => {
+            write(&draft)?;
+            super::new::print_notes(&lamma_site::generate(site, folder)?);
             draft.left_out.iter().for_each(|rule| say(format_args!("not expressed: {}", plain(rule))));
-            let invented = counted(draft.text.lines().filter(|line| line.contains(INVENTED)).count(), "line");
+            let marked = match draft.text.lines().filter(|line| line.contains(INVENTED)).count() {
+                0 => String::new(),
+                lines => format!(", above all the {} marked `{INVENTED}`", counted(lines, "line")),
+            };
             say(format_args!(
-                "wrote {site_at} and its world. A model wrote it, so review it, above all the {invented} marked \
-                 `{INVENTED}`. Then:\n  {regenerate}\n  lamma run --world {at}"
+                "wrote {site_at} and its world. A model wrote it, so review it{marked}. Then:\n  {regenerate}\n  lamma \
+                 run --world {at}"
             ));
             Ok(exit::SUCCESS)
         }

@@ -19,6 +19,7 @@ use lamma_protocol::{counted, shell_word};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::inject::evidence::Evidence;
+use lamma_team::stale_world::refuse_stale;
 use serde_json::{Value, json};
 
 use crate::cli::{CampaignArgs, FaultArgs, FaultCommand, Format, RankArgs, ReplayArgs, SuiteArgs};
@@ -61,20 +62,22 @@ struct Options<'a> {
     format: Format,
 }
 
-/// The campaign in that file.
-fn read(file: &Path) -> Result<Program, Failure> {
+/// The campaign in that file and its faults, for new runs.
+fn read(file: &Path) -> Result<(Campaign, Vec<Vec<String>>), Failure> {
     let (campaign, arms) = Campaign::load(file)?;
-    campaign::program(&campaign, arms)
+    campaign.world.as_deref().map(Path::new).map_or(Ok(()), refuse_stale)?;
+    Ok((campaign, arms))
 }
 
 fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
-    let program = read(&args.file)?;
+    let (campaign, arms) = read(&args.file)?;
+    let program = campaign::program(&campaign, arms)?;
     let options = Options { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format };
     if args.dry_run { dry_run(&program, args.format) } else { carry_out(program, &options) }
 }
 
 fn rank(args: &RankArgs) -> Result<u8, Failure> {
-    let (campaign, arms) = Campaign::load(&args.file)?;
+    let (campaign, arms) = read(&args.file)?;
     let (allocators, deadline) = (args.allocator.clone(), args.deadline);
     let request = Request { campaign, arms, allocators, deadline };
     super::rank::rank(&request, args.out.as_deref(), jobs(args.jobs), args.format, &command_line())
@@ -287,7 +290,8 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
         ))
     })?;
     let word = |key: &str| case[key].as_str().unwrap_or_default().to_string();
-    let mut program = read(&args.folder.join("campaign.toml"))?;
+    let (campaign, arms) = Campaign::load(&args.folder.join("campaign.toml"))?;
+    let mut program = campaign::program(&campaign, arms)?;
     // A single task is named by its path, which may differ in the stored campaign.
     if program.plan.subjects.len() > 1 {
         program.plan.subjects.retain(|subject| subject.name == word("task"));

@@ -9,6 +9,7 @@ use lamma_team::run::user_world::UserWorld;
 use lamma_team::standing::{TeamDir, recall_permissions};
 
 use crate::cli::McpArgs;
+use crate::request::world::folder_of;
 
 /// Serves an agent on the standard streams.
 pub fn mcp(args: &McpArgs) -> Result<u8, Failure> {
@@ -16,8 +17,10 @@ pub fn mcp(args: &McpArgs) -> Result<u8, Failure> {
         return solve(folder).map(|()| exit::SUCCESS);
     }
     let subject = match &args.world {
-        Some(folder) => {
-            let world = UserWorld::folder(folder)?.with_agent_types(&args.agent_type).revealing(args.reveal);
+        Some(world) => {
+            let world = UserWorld::folder(&folder_of(world)?)?
+                .with_agent_types(&args.agent_type)
+                .revealing(args.reveal);
             // Mistakes in the files show at the start.
             world.load()?;
             Subject::World(world)

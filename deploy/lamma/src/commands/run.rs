@@ -10,6 +10,7 @@ use lamma_team::error::Failure;
 use lamma_team::inject::check::check;
 use lamma_team::standing::seating_advice;
 use lamma_team::{Transport, exit, json};
+use lamma_world::left_out_rules;
 
 use lamma_team::run::output::OutputFile;
 use lamma_team::run::plan_file::plan_text;
@@ -26,6 +27,7 @@ use crate::console::summary::{ending, summary};
 use crate::console::warnings;
 use crate::out::{say, say_fitted};
 use crate::request::run::{in_folder, spec_of};
+use crate::request::world::folder_of;
 
 /// Runs the instruction (or, for `solve_only`, stops at the plan) and prints the outcome.
 pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
@@ -57,12 +59,20 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
     }
     let common = &args.common;
     let mut json = json::run(&launched, common.bus, common.seed, &common.lm);
+    let left_out =
+        args.world.as_deref().map(folder_of).transpose()?.map_or(Vec::new(), |it| left_out_rules(&it));
+    if !left_out.is_empty() {
+        json["left_out"] = left_out.clone().into();
+    }
     let findings = add_measures(&mut json, &spec, &world, &launched)?;
     match common.format {
         Format::Text if is_brief => say_fitted(&summary(&launched, &findings)),
         // The steps are what `solve` is asked for.
         Format::Text => say_fitted(&ending(&launched, &findings, solve_only)),
         Format::Json => say(serde_json::to_string(&json).map_err(Failure::fault)?),
+    }
+    for rule in left_out.iter().filter(|_| common.format == Format::Text) {
+        say(format_args!("left out {rule}"));
     }
     if let Some(file) = plan_file {
         file.write(plan_text(&source, seed, &launched.result)?.as_bytes())?;

@@ -16,6 +16,7 @@ use lamma_roles::Roles;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::user_world::{UserWorld, vocabulary};
+use lamma_team::stale_world::refuse_stale;
 use lamma_world::World;
 use serde::Serialize;
 use serde_json::json;
@@ -25,6 +26,7 @@ use super::show_hidden::HiddenRow;
 use crate::cli::{Format, ShowArgs};
 use crate::console::warnings;
 use crate::out::say;
+use crate::request::world::folder_of;
 
 /// The most reachability checks for single groups of robots, counted as groups times open goals. Beyond it, only the
 /// whole team is checked, which keeps the command quick.
@@ -46,7 +48,11 @@ struct Group {
 
 /// Prints the world of `--world`, or else the scene or robot that is named.
 pub fn show(args: &ShowArgs) -> Result<u8, Failure> {
-    let Some(folder) = &args.world else { return super::show::show(args) };
+    let Some(world) = &args.world else { return super::show::show(args) };
+    let folder = &folder_of(world)?;
+    if let Err(stale) = refuse_stale(folder) {
+        eprintln!("warning: {stale}");
+    }
     let world =
         UserWorld::folder(folder)?.with_agent_types(&args.agent_type).revealing(args.reveal).load()?;
     show_world(&args.goal.iter().try_fold(world, |world, goal| world.with_goal(goal))?, args)

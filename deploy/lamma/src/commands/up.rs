@@ -9,6 +9,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::vehicles::check_vehicles;
+use lamma_team::stale_world::staleness_of_team;
 use lamma_team::standing::{Resumption, TeamDir, prepare, seating_advice, start, supervise};
 use serde_json::json;
 
@@ -17,6 +18,7 @@ use crate::cli::{Format, RunArgs, UpArgs};
 use crate::console::warnings;
 use crate::out::say;
 use crate::request::run::{new_folder, spec_of};
+use crate::request::world::TeamWorld;
 
 /// The placeholder for the instruction in the team's settings and event log, since a standing team starts without one.
 const TASK: &str = "standing team";
@@ -24,6 +26,9 @@ const TASK: &str = "standing team";
 /// Starts or resumes a standing team.
 pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
     let http = HttpChange::of(&args.http)?;
+    let world = args.run.world.as_deref().map(TeamWorld::of).transpose()?;
+    let (folder, mismatch) = world.map(|world| (world.folder, world.mismatch)).unzip();
+    args.run.world = folder;
     let asked = asked(&mut args.run)?;
     #[cfg(feature = "zenoh")]
     let asked = asked.map(|spec| super::host::place_robots(&args, spec)).transpose()?;
@@ -35,9 +40,15 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
     let team = match (known, &asked) {
         (Some(team), _) => {
             settings = options::new_settings(&team, &args, asked.as_ref())?;
+            if let Some(mismatch) = mismatch.unwrap_or_else(|| staleness_of_team(team.path())) {
+                eprintln!(
+                    "warning: the team goes on in a world that does not match its site file: {mismatch}"
+                );
+            }
             team
         }
         (None, Some(spec)) => {
+            mismatch.flatten().map_or(Ok(()), Err)?;
             spec.check_standing_jobs()?;
             spec.check_clock()?;
             check_vehicles(spec)?.iter().for_each(|note| eprintln!("note: {note}"));

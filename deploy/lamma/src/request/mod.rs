@@ -11,3 +11,4 @@ pub mod run;
 pub mod scale;
 #[cfg(feature = "experiments")]
 pub mod suite;
+pub mod world;

@@ -28,6 +28,7 @@ use lamma_team::run::user_world::UserWorld;
 use lamma_team::run::world::{Household, Task, World, WorldSource};
 use lamma_team::watch::Watcher;
 
+use super::world::folder_of;
 use crate::cli::{CombinerArg, CommonArgs, RunArgs};
 
 /// The run that the arguments ask for, checked as far as that needs no world.
@@ -79,9 +80,9 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
     };
     let choice = share_of(Duration::try_from_secs_f64(args.common.time_limit).unwrap_or(Duration::MAX));
     let choice = args.execute_plan.is_none().then_some(choice);
-    if let Some(folder) = &args.world {
+    if let Some(world) = &args.world {
         return WorldSource::of_world_within(
-            UserWorld::folder(folder)?.with_agent_types(&args.agent_type).revealing(args.reveal),
+            UserWorld::folder(&folder_of(world)?)?.with_agent_types(&args.agent_type).revealing(args.reveal),
             task,
             choice,
         );

@@ -1,5 +1,9 @@
 //! Worlds that are generated from site files run as their sites describe.
 
+mod drafts;
+mod objects;
+mod staleness;
+
 use serde_json::Value;
 
 use crate::tools::{Folder, json, output};
@@ -111,4 +115,48 @@ fn a_refused_site_exits_with_20_and_writes_nothing() {
         "{message}"
     );
     assert!(!folder.0.join("shop").exists());
+}
+
+fn makespan(folder: &Folder, site: &str) -> f64 {
+    let (code, result) =
+        json(&output(folder, &["run", "--world", site, "--bus", "inproc", "--format", "json"]));
+    assert_eq!(code, 0, "{result}");
+    result["plan"]["makespan"].as_f64().unwrap()
+}
+
+#[test]
+fn places_that_differ_in_a_sign_stay_apart() {
+    let folder = Folder::new("site-signs");
+    folder.file(
+        "ways.csv",
+        "from,to,distance\nLobby,Level 1,20\nLobby,Garage,200\nGarage,Level -1,300\nLevel -1,Archive,10\n",
+    );
+    let site = "distances = 'ways.csv'\nkinds.cart.payload = 5\nrobots.r1 = { kind = 'cart', at = 'Lobby' }\n\
+                jobs.'carry box' = { from = 'Lobby', to = 'Archive' }";
+    folder.file("site.toml", site);
+    assert_eq!(makespan(&folder, "site.toml").round(), 520.0);
+    let steps =
+        steps(&folder, &["solve", "Carry the box to Level -1", "--world", "site.toml", "--bus", "inproc"]);
+    assert_eq!(step(&steps, "put-down", "box").0["args"][1], "level-minus-1");
+}
+
+#[test]
+fn a_one_way_ring_is_driven_forwards() {
+    let folder = Folder::new("site-one-way");
+    let site = r#"{"distances": {"dock": {"mill": 10, "kiln": null}, "mill": {"kiln": 10, "dock": null}, "kiln": {"dock": 10, "mill": null}},
+        "kinds": {"cart": {"skills": ["check"]}}, "robots": {"r1": {"kind": "cart", "at": "dock", "end": "dock"}},
+        "jobs": {"check belt1": {"at": "mill", "takes": 1}}}"#;
+    folder.file("site.json", site);
+    assert_eq!(makespan(&folder, "site.json").round(), 31.0);
+}
+
+#[test]
+fn a_job_may_take_no_time() {
+    let folder = Folder::new("site-instant");
+    let site = "places = { a = [0, 0], b = [10, 0] }\nkinds.van = { skills = 'visit', payload = 1 }\n\
+                robots.r1 = { kind = 'van', at = 'a' }\nwork = { visit.takes = 0, carry.takes = 0 }\n\
+                jobs.'visit client' = { at = 'b', earliest = 30, deadline = 30 }\n\
+                jobs.'carry box' = { from = 'b', to = 'a', after = 'visit client' }";
+    folder.file("site.toml", site);
+    assert_eq!(makespan(&folder, "site.toml").round(), 40.0);
 }

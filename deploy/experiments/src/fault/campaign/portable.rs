@@ -45,6 +45,15 @@ pub fn store(folder: &Path, name: &str, text: &str) -> Result<(), Failure> {
     let mut campaign: Campaign = toml::from_str(text).map_err(Failure::fault)?;
     let mut inputs = Inputs::default();
     let Campaign { world, codmap, pddl, tasks, .. } = &mut campaign;
+    // A site's world is copied in place of its file, since later releases may generate another.
+    let scratch =
+        tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
+    if let Some(site) = world.as_mut().filter(|path| lamma_world::is_site_file(Path::new(path))) {
+        let copy = Path::new(INPUTS).join(place(site));
+        lamma_site::generate(Path::new(site), scratch.path())?;
+        inputs.add_world(scratch.path(), &copy)?;
+        *site = copy.display().to_string();
+    }
     // `tasks` may also be the name of a built-in suite. Only real paths have been made absolute.
     let paths = world.iter_mut().chain(codmap).chain(pddl).chain(tasks);
     for path in paths.filter(|path| Path::new(path).is_absolute()) {

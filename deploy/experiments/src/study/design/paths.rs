@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use lamma_lm::has_secret;
 use lamma_protocol::shell_word;
 use lamma_team::error::Failure;
+use lamma_team::stale_world::refuse_stale;
 use toml::Value;
 
 use super::file::{Entry, StudyFile, items, label};
@@ -91,11 +92,21 @@ pub fn localise(file: &mut StudyFile) -> Result<(Inputs, Vec<String>), Failure> 
     for entry in paths {
         let (key, wrong) = (entry.key(), |failure: Failure| original.error(entry.line, failure));
         for written in strings(&mut entry.value) {
+            let source = original.folder().join(&written);
+            let left_out = match key.as_str() {
+                "world" if lamma_world::is_site_file(&source) => {
+                    return Err(original.error(entry.line, "name a site file with `site` instead of `world`"));
+                }
+                "world" => refuse_stale(&source).map(|()| lamma_world::left_out_rules(&source))?,
+                "site" => lamma_site::left_out_rules(&source),
+                _ => Vec::new(),
+            };
+            warnings
+                .extend(left_out.iter().map(|rule| format!("the world does not express this rule: {rule}")));
             let copy =
                 add_task_file(&mut inputs, original.folder(), written, key == "world").map_err(wrong)?;
             if key == "site" {
-                let tables =
-                    add_site_tables(&mut inputs, &original.folder().join(&written), &copy).map_err(wrong)?;
+                let tables = add_site_tables(&mut inputs, &source, &copy).map_err(wrong)?;
                 // As listed files, they count towards the fingerprint that tells whether the inputs have changed.
                 for table in tables {
                     if !file.files.contains(&table) {

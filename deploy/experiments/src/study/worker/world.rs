@@ -7,7 +7,7 @@ use std::time::Duration;
 use lamma_layout::{Options, import};
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
-use lamma_world::{Disconnected, Shipped};
+use lamma_world::{Disconnected, SITE_RECORD_FILE, Shipped};
 
 use super::order::Subject;
 use crate::study::design::placeholders::filled;
@@ -49,6 +49,8 @@ pub fn write(subject: &Subject) -> Result<(), Failure> {
         }
         Source::World(_) | Source::Tasks { .. } | Source::Scene { .. } => {}
     }
+    // The case keeps this world whatever becomes of a site file. Most worlds have no such record.
+    let _ = std::fs::remove_file(name.join(SITE_RECORD_FILE));
     match std::fs::rename(&name, folder) {
         Err(error) if !folder.exists() => Err(Failure::io("create", folder, &error)),
         // Overlapping shards may both write a world, and the first one counts.
