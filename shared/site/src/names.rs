@@ -94,7 +94,8 @@ fn with_signs_as_words(text: &str) -> String {
             }
             '+' if is_before_number || is_word_end => "plus",
             '#' if is_word_end => "sharp",
-            '*' if is_word_end => "star",
+            // Asterisks on both sides are emphasis.
+            '*' if is_word_end && letters[0] != '*' => "star",
             // After a longer word, it is an apostrophe or a quotation mark.
             '\'' | '’' | '′' if is_word_end && (back(2) == ' ' || letter == '′') => "prime",
             _ => {
@@ -221,6 +222,7 @@ mod tests {
             ("C#", "c-sharp"),
             ("Gate A'", "gate-a-prime"),
             ("Level-1", "level-1"),
+            ("**Dock**", "dock"),
             ("Hall - 1", "hall-1"),
             ("in- and outbound", "in-and-outbound"),
             ("R+D #2", "r-d-2"),

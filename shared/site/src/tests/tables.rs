@@ -89,7 +89,7 @@ fn null_closes_a_direction_and_an_empty_cell_does_not() {
 fn names_that_may_differ_are_not_merged() {
     let text = with_jobs("name,at,takes\ncheck blood A+,dock,1\ncheck blood A-,Level 1,1\n").unwrap();
     assert!(text.contains("(checked blood-a-plus)") && text.contains("(checked blood-a-minus)"), "{text}");
-    assert!(with_jobs("name,at,takes\ncheck probe -1,dock,1\n").unwrap().contains("probe-minus-1 - probe\n"));
+    assert!(with_jobs("name,at,takes\ncheck probe -1,dock,1\n").unwrap().contains("probe-minus-1 - probe)"));
     assert_refused(with_jobs("name,at,takes\ncheck belt,Level -1,1\n"), "there is no place `Level -1`");
     let bays = |other: &str| with_distances(&format!("from,to,distance\ndock,Bay 1.2,1\n{other},mill,1\n"));
     assert!(bays("bay  1.2").is_ok());

@@ -55,8 +55,8 @@ fn new_work_on_a_stale_world_is_refused_with_both_remedies() {
         "solve --world w",
         "up --world w",
         "fault --world w",
-        "fault run campaign.toml",
-        "fault rank campaign.toml",
+        "fault run campaign.toml --out out",
+        "fault rank campaign.toml --out out",
         "scale --world w --agents 1",
         "study study.toml --out out",
     ] {
