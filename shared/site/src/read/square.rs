@@ -5,6 +5,7 @@ use std::path::Path;
 use csv::StringRecord;
 
 use super::csv::{Column, Sheet, check_last_row, heading};
+use super::keys::is_remark;
 use super::number::{Notation, Parsed, Quantity};
 use crate::error::{Origin, Result};
 
@@ -55,7 +56,7 @@ impl<'t> Square<'t> {
     /// The places that the header names.
     pub fn places(&self) -> impl Iterator<Item = &str> {
         let columns = self.0.columns.iter().filter(|column| column.quantity.is_some());
-        columns.map(|column| column.key.as_str()).filter(|key| !key.is_empty() && !super::is_remark(key))
+        columns.map(|column| column.key.as_str()).filter(|key| !key.is_empty() && !is_remark(key))
     }
 
     pub(crate) fn for_each_row(&self, mut visit: impl FnMut(SquareRow<'_>) -> Result<()>) -> Result<()> {
