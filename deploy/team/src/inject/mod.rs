@@ -8,6 +8,7 @@ pub mod disturbance;
 pub mod evidence;
 mod found_by;
 pub mod gaps;
+mod grip;
 pub mod model;
 pub(crate) mod noise;
 mod relocation;

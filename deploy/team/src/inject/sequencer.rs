@@ -18,6 +18,7 @@ use lamma_simulator::{
 use lamma_structure::actions::effects;
 
 use super::clock::{Clock, Sequencing};
+use super::grip::HOLDING;
 use super::noise::{Draws, variations};
 use super::{arrivals, disturbance, schedule};
 use crate::error::Failure;
@@ -26,9 +27,6 @@ use crate::fault::rate::PoissonProcess;
 use crate::fault::{self, Onset, Robots};
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
-
-/// The household's predicate for `holder of`.
-const HOLDING: &str = "holding";
 
 /// How often the coordinator's schedule file is looked for while it is missing. Requests are held meanwhile.
 const POLL_MS: u64 = 2;

@@ -1,11 +1,10 @@
 //! Who brings a fault about: the endpoint of the process that it befalls, the simulator, or the language model.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
 use lamma_bus::Bus;
-use lamma_bus::faulty::{Board, Grip, Harm, Landing, Life, Plan, StagedBus, Trap, When};
+use lamma_bus::faulty::{Board, Harm, Landing, Life, Plan, StagedBus, Trap, When};
 use lamma_protocol::OutageCause;
 use lamma_protocol::record::Entry;
 
@@ -14,16 +13,14 @@ use lamma_protocol::record::Injected;
 
 use super::clock::{Clock, Sequencing};
 use super::evidence::{kill_text, name_of};
+use super::grip::grip;
 use super::schedule::ScheduleTap;
 use super::sequencer::{kill_mark, own_kill_mark};
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
 use crate::fault::{Onset, Outage, Robots};
 use crate::run::spec::RunSpec;
-
-/// Actions after which a robot holds the thing they are done to, and those after which it does not.
-const TAKES: [&str; 2] = ["PickupObject", "PickupTogether"];
-const LEAVES: [&str; 4] = ["PutObject", "PutTogether", "DropHandObject", "ThrowObject"];
+use crate::run::world::World;
 
 /// Logical time stands still until the victims of a timed kill are dead, so they need not notice it at once. Each looks for
 /// its mark once in this interval times their number, which keeps their total load constant.
@@ -44,7 +41,7 @@ pub(crate) fn staged<B: Bus>(
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
-    let mut traps = traps(spec, faults, bus.node());
+    let mut traps = traps(spec, faults, bus.node())?;
     // Any robot may turn out to be the holder of a thing, or die at a rate.
     let is_death_rate = |fault: &Fault| {
         matches!(fault, Fault::Outage(Outage { cause: OutageCause::Kill, onset: Onset::Rate(_), .. }))
@@ -145,7 +142,7 @@ pub(crate) fn outage_victims(spec: &RunSpec) -> Vec<(u32, Node)> {
 }
 
 /// What the endpoint of `node` does to itself, and when.
-fn traps(spec: &RunSpec, faults: &[Fault], node: Node) -> Vec<Trap> {
+fn traps(spec: &RunSpec, faults: &[Fault], node: Node) -> Result<Vec<Trap>, Failure> {
     let own_name = match node {
         Node::Robot(agent) => spec.source.names().get(agent.index()).map(ToString::to_string),
         Node::Supervisor | Node::Coordinator | Node::Simulator => None,
@@ -156,25 +153,25 @@ fn traps(spec: &RunSpec, faults: &[Fault], node: Node) -> Vec<Trap> {
         Whom::Coordinator => node == Node::Coordinator,
         Whom::Simulator => node == Node::Simulator,
     };
-    let trap = |(id, fault): (u32, &Fault)| {
+    let mut traps = Vec::new();
+    for (id, fault) in (1..).zip(faults) {
         let (whom, harm, point) = match fault {
             Fault::Process(whom, Blow::Kill(_), point) => (Some(whom), Harm::Kill, point),
             Fault::Process(whom, Blow::Pause(length), point) => (Some(whom), Harm::Pause(*length), point),
             Fault::Link(whom, weather, point, length) => (whom.as_ref(), weather.harm(*length), point),
-            _ => return None,
+            _ => continue,
         };
-        let holding = match whom {
-            Some(Whom::Holder(thing)) => Some(grip(thing)),
-            _ => None,
-        };
-        whom.is_none_or(is_hit).then(|| Trap { id, harm, when: point.when(id), holding })
-    };
-    (1..).zip(faults).filter_map(trap).collect()
-}
-
-fn grip(thing: &str) -> Grip {
-    let set = |names: &[&str]| names.iter().map(ToString::to_string).collect::<BTreeSet<String>>();
-    Grip { thing: thing.into(), takes: set(&TAKES), leaves: set(&LEAVES) }
+        if whom.is_none_or(is_hit) {
+            let holding = match whom {
+                Some(Whom::Holder(thing)) if let World::Household(setup) = spec.world()? => {
+                    Some(grip(&setup.domain, thing))
+                }
+                _ => None,
+            };
+            traps.push(Trap { id, harm, when: point.when(id), holding });
+        }
+    }
+    Ok(traps)
 }
 
 impl Weather {

@@ -4,9 +4,9 @@
 //! It watches the node's own traffic: requests, acknowledgements and *frames*, the published versions of the world
 //! state.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use lamma_protocol::message::{Ack, Request, Verdict};
+use lamma_protocol::message::{Ack, Act, Request, Verdict};
 use lamma_protocol::{AgentId, Epoch, Frame, Message, Node};
 
 use super::Grip;
@@ -24,8 +24,8 @@ pub(super) struct Tally {
     asked: Option<Request>,
     /// Whether anybody has asked for a step.
     under_way: bool,
-    /// Acts that are known to be done, as action and second argument.
-    acts: Vec<(String, String)>,
+    /// Acts that are known to be done.
+    acts: Vec<Act>,
 }
 
 impl Tally {
@@ -106,19 +106,18 @@ impl Tally {
             return;
         }
         self.progress = progress;
-        if let Some(asked) = self.asked.take_if(|asked| u64::from(asked.step.0) < progress)
-            && let Some(thing) = asked.act.args.get(1)
-        {
-            self.acts.push((asked.act.action.clone(), thing.clone()));
+        if let Some(asked) = self.asked.take_if(|asked| u64::from(asked.step.0) < progress) {
+            self.acts.push(asked.act);
         }
     }
 
     /// Whether the robot holds the object of `grip`: of its steps that take or leave that object, the last one took it.
     pub(super) fn holds(&self, grip: &Grip) -> bool {
-        let known = |set: &BTreeSet<String>, action: &str| set.iter().any(|a| a.eq_ignore_ascii_case(action));
-        let with_it = self.acts.iter().rev().filter(|(_, thing)| thing.eq_ignore_ascii_case(&grip.thing));
-        let mut matters =
-            with_it.map(|(action, _)| (known(&grip.takes, action), known(&grip.leaves, action)));
-        matters.find(|(takes, leaves)| *takes || *leaves).is_some_and(|(takes, _)| takes)
+        let is_among = |act: &Act, actions: &BTreeMap<String, usize>| {
+            let at = actions.iter().find(|(action, _)| action.eq_ignore_ascii_case(&act.action));
+            at.and_then(|(_, at)| act.args.get(*at)).is_some_and(|it| it.eq_ignore_ascii_case(&grip.thing))
+        };
+        let last = self.acts.iter().rfind(|act| is_among(act, &grip.takes) || is_among(act, &grip.leaves));
+        last.is_some_and(|act| is_among(act, &grip.takes))
     }
 }

@@ -1,6 +1,6 @@
 //! What an endpoint does to itself, and when.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::Plan;
@@ -56,13 +56,13 @@ pub enum Moment {
     After,
 }
 
-/// How a robot comes to hold a thing and to let go of it: actions with the thing as their second argument.
+/// How a robot comes to hold a thing and to let go of it: actions, each with the index of the argument that is the thing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Grip {
     /// The thing.
     pub thing: String,
     /// Actions after which it is held.
-    pub takes: BTreeSet<String>,
+    pub takes: BTreeMap<String, usize>,
     /// Actions after which it is not.
-    pub leaves: BTreeSet<String>,
+    pub leaves: BTreeMap<String, usize>,
 }

@@ -126,7 +126,7 @@ fn during_a_step_the_request_has_left_and_after_it_the_answer_is_known() {
 
 #[test]
 fn who_holds_a_thing_is_hit_and_nobody_else() {
-    let set = |names: &[&str]| names.iter().map(ToString::to_string).collect();
+    let set = |names: &[&str]| names.iter().map(|name| (name.to_string(), 1)).collect();
     let grip = Grip { thing: "Apple_1".into(), takes: set(&["PickupObject"]), leaves: set(&["PutObject"]) };
     let trap = Trap { id: 1, harm: Harm::Kill, when: When::At(Duration::ZERO), holding: Some(grip) };
     let mut run = Run::new("holder", vec![trap]);
