@@ -1,46 +1,14 @@
-//! How a team responded to its faults in wall time, read from a run's event log: what noticed them, the outage, and the
+//! How a team responded to its faults in wall time, read from a run's account: what noticed them, the outage, and the
 //! time to recover. Fault experiments and studies report it. A fault has *landed* if it really took place.
 
 use std::time::Duration;
 
 use lamma_protocol::record::{Entry, Line};
+use lamma_team::account::{Detector, Reaction};
 use lamma_team::fault::grammar::{Blow, Fault, Whom};
 use lamma_team::inject::evidence::Evidence;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-
-/// What first noticed a fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Detector {
-    /// The launcher learned from the kernel that a process had ended.
-    ProcessExit,
-    /// The launcher read from the kernel that a process was stopped.
-    ProcessState,
-    /// The coordinator waited for a robot in vain.
-    Silence,
-    /// The simulator refused a step.
-    RefusedStep,
-    /// A member reported an error.
-    Report,
-    /// The coordinator saw that the plan was late, or no longer fitted the world.
-    PlanMonitor,
-    /// Nothing noticed the fault: repeated messages or waiting made up for it.
-    None,
-}
-
-impl Detector {
-    pub fn name(self) -> &'static str {
-        match self {
-            Detector::ProcessExit => "process exit",
-            Detector::ProcessState => "process state",
-            Detector::Silence => "silence",
-            Detector::RefusedStep => "refused step",
-            Detector::Report => "error report",
-            Detector::PlanMonitor => "plan monitor",
-            Detector::None => "none",
-        }
-    }
-}
 
 /// All times are in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -54,6 +22,12 @@ pub struct Response {
     pub detector: Detector,
     /// From the onset until the detector noticed.
     pub detection: Option<f64>,
+    /// From the detection until there was a new plan.
+    #[serde(default)]
+    pub replanning: Option<f64>,
+    /// From the onset until a step of that plan was done.
+    #[serde(default)]
+    pub resumption: Option<f64>,
     /// From the onset until a step ended after the new plan, the restart, and the end of the passing faults. If the
     /// mission was completed before those, until its last step. None if the team never got back to work.
     pub recovery: Option<f64>,
@@ -125,36 +99,15 @@ impl Faults<'_> {
         self.faults.iter().zip(self.evidence).filter_map(span).collect()
     }
 
-    /// The detector that noticed first, and when.
-    fn detection(&self, lines: &[Line], onset: f64) -> Option<(Detector, f64)> {
-        let is_notice = |entry: &Entry| {
-            matches!(
-                entry,
-                Entry::Died { .. } | Entry::Lost { .. } | Entry::Fault { .. } | Entry::Replanned { .. }
-            )
-        };
-        let notice = first(lines, onset, is_notice)?;
-        let was_paused = |name: &str| {
-            let mut faults = self.faults.iter().zip(self.evidence);
-            faults.any(|(fault, evidence)| {
-                matches!(fault, Fault::Process(_, Blow::Pause(_), _)) && evidence.who.as_deref() == Some(name)
-            })
-        };
-        let refusal = first(lines, onset, |entry| matches!(entry, Entry::Refused(_)));
-        let detector = match &notice.entry {
-            Entry::Died { name, .. } if was_paused(name) => Detector::ProcessState,
-            Entry::Died { .. } => Detector::ProcessExit,
-            // Had the launcher noticed the loss, an `Entry::Died` would come before this line.
-            Entry::Lost { .. } => Detector::Silence,
-            _ if refusal.is_some_and(|refusal| refusal.t <= notice.t) => Detector::RefusedStep,
-            Entry::Fault { .. } if notice.by != "coordinator" => Detector::Report,
-            _ => Detector::PlanMonitor,
-        };
-        Some((detector, ms(notice)))
-    }
-
     /// The team's response according to the event log `lines`. None if no fault has landed.
-    pub fn response(&self, lines: &[Line], is_completed: bool) -> Option<Response> {
+    ///
+    /// `reaction` gives the account's first reaction to faults that began at a time in microseconds.
+    pub fn response(
+        &self,
+        lines: &[Line],
+        reaction: impl FnOnce(u64) -> Option<Reaction>,
+        is_completed: bool,
+    ) -> Option<Response> {
         let spans = self.spans(lines);
         let onset = spans.iter().map(|(onset, _)| *onset).min_by(f64::total_cmp)?;
         let mut ends = step_ends(lines);
@@ -165,10 +118,11 @@ impl Faults<'_> {
         let moments = Vec::from_iter([onset].into_iter().chain(ends.iter().copied()).chain(outcome.map(ms)));
         let outage = moments.windows(2).map(|pair| pair[1] - pair[0]).fold(0.0, f64::max);
 
-        let detection = self.detection(lines, onset);
-        let after_detection = |fits: fn(&Entry) -> bool| first(lines, detection?.1, fits).map(ms);
-        let new_plan = after_detection(|entry| matches!(entry, Entry::Plan(_)));
-        let restart = after_detection(|entry| matches!(entry, Entry::Started { restarts: 1.., .. }));
+        let reaction = reaction((onset * 1e3).round() as u64);
+        let time = |of: fn(Reaction) -> Option<u64>| Some(onset.max(of(reaction?)? as f64 / 1e3));
+        let (noticed, new_plan) = (time(|it| Some(it.noticed)), time(|it| it.replanned));
+        let is_restart = |entry: &Entry| matches!(entry, Entry::Started { restarts: 1.., .. });
+        let restart = noticed.and_then(|noticed| first(lines, noticed, is_restart)).map(ms);
         let over = spans.iter().filter_map(|(_, end)| *end).chain(restart).fold(onset, f64::max);
         let ready = new_plan.map_or(over, |new_plan| new_plan.max(over));
         let last_step = is_completed.then(|| ends.last().copied().unwrap_or(onset));
@@ -179,8 +133,12 @@ impl Faults<'_> {
             onset: whole_microseconds(onset),
             end: spans.iter().all(|(_, end)| end.is_some()).then(|| whole_microseconds(over)),
             outage: whole_microseconds(outage),
-            detector: detection.map_or(Detector::None, |(detector, _)| detector),
-            detection: detection.map(|(_, time)| since_onset(time)),
+            detector: reaction.map_or(Detector::None, |reaction| reaction.detector),
+            detection: noticed.map(since_onset),
+            replanning: noticed
+                .zip(new_plan)
+                .map(|(noticed, plan)| whole_microseconds((plan - noticed).max(0.0))),
+            resumption: time(|it| it.resumed).map(since_onset),
             recovery: back_at_work.map(since_onset),
         })
     }
@@ -192,18 +150,25 @@ fn whole_microseconds(ms: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::record::{Applied, Plan};
+    use lamma_protocol::record::{Applied, Injected, Plan};
+    use lamma_team::account::{History, RunAccount};
 
     use super::*;
 
     /// The response to a fault that lands at 100 ms, in a log with steps at these times and these other lines.
     fn response(fault: &str, steps: &[u64], others: Vec<(u64, Entry)>, is_completed: bool) -> Response {
-        let steps = steps.iter().map(|time| (*time, Entry::Applied(Applied::default())));
+        let step = |time: u64| Applied { epoch: if time < 2300 { 1 } else { 2 }, ..Applied::default() };
+        let steps = steps.iter().map(|&time| (time, Entry::Applied(step(time))));
+        let injected =
+            Injected { fault: fault.into(), target: Some("r1".into()), landed: true, ..Injected::default() };
         let line = |(time, entry): (u64, Entry)| Line { t: time * 1000, by: "coordinator".into(), entry };
-        let lines = Vec::from_iter(steps.chain(others).map(line));
+        let lines = Vec::from_iter(steps.chain(others).chain([(100, Entry::Injected(injected))]).map(line));
+        let history = History::of(lines.clone());
         let evidence = Evidence { at_ms: Some(100.0), who: Some("r1".into()), ..Evidence::default() };
         let faults = Faults { faults: &[fault.parse().unwrap()], evidence: &[evidence] };
-        faults.response(&lines, is_completed).unwrap()
+        faults
+            .response(&lines, |onset| RunAccount::of(&history).first_reaction(&history, onset), is_completed)
+            .unwrap()
     }
 
     #[test]
@@ -214,13 +179,23 @@ mod tests {
     }
 
     #[test]
+    fn a_new_plan_for_another_reason_detects_nothing() {
+        let replanned = (120, Entry::Replanned { why: "the cup is not in the sink".into() });
+        let found = response("cut all at 1s for 3s", &[110, 3600], vec![replanned], true);
+        assert_eq!((found.detector, found.detection), (Detector::None, None));
+    }
+
+    #[test]
     fn the_kernels_news_and_silence_are_told_apart() {
         let lost = || (2200, Entry::Lost { robot: "r1".into(), why: String::new() });
         let died = || (2100, Entry::Died { name: "r1".into(), how: String::new() });
-        let plan = || (2300, Entry::Plan(Plan::default()));
-        let frozen = response("pause r1 before 1", &[150, 2250, 2400], vec![died(), lost(), plan()], true);
+        let epoch = (2210, Entry::Epoch { epoch: 2, lost: vec!["r1".into()], time: None });
+        let plan = (2300, Entry::Plan(Plan { epoch: 2, ..Plan::default() }));
+        let frozen =
+            response("pause r1 before 1", &[150, 2250, 2400], vec![died(), lost(), epoch, plan], true);
         assert_eq!((frozen.detector, frozen.detection), (Detector::ProcessState, Some(2000.0)));
         assert_eq!((frozen.outage, frozen.recovery, frozen.end), (2100.0, Some(2300.0), None));
+        assert_eq!((frozen.replanning, frozen.resumption), (Some(200.0), Some(2300.0)));
         assert_eq!(response("kill r1 before 1", &[], vec![died()], true).detector, Detector::ProcessExit);
         assert_eq!(response("cut r1", &[], vec![lost()], true).detector, Detector::Silence);
     }

@@ -171,7 +171,9 @@ impl Expect {
             if let (Some(may), Some(is)) = (self.makespan, quantile(&row.ratios(), 0.5)) {
                 most(&format!("{}: median makespan relative to the clean runs", row.line), is, may);
             }
-            if let (Some(may), Some(is)) = (self.useful_within_ms, quantile(&row.times(|t| t.useful), 1.0)) {
+            if let (Some(may), Some(is)) =
+                (self.useful_within_ms, quantile(&row.times(|response| response.resumption), 1.0))
+            {
                 most(&format!("{}: time to the next useful step (ms)", row.line), is, may);
             }
         }

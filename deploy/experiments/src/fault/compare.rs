@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::judge::Score;
-use super::stored::older_rules;
+use super::stored::{older_rules, older_scores};
 use super::summary::{Totals, spread};
 use crate::bench::compare::{Pair, pairs};
 use crate::bench::suite::read_text;
@@ -67,7 +67,7 @@ impl Contender {
         let Some(results) = read_json(&file).filter(|results| results["cases"].is_array()) else {
             return Ok(None);
         };
-        if let Some(notice) = older_rules(&results) {
+        for notice in older_rules(&results).into_iter().chain(older_scores(&results)) {
             eprintln!("note: {}: {notice}", path.display());
         }
         let mut all = Contender::all(&results, &path.display().to_string())?;

@@ -133,6 +133,8 @@ pub struct Run<'a> {
     pub twin: &'a Twin,
     /// The result.
     pub tried: &'a Tried,
+    /// How the team responded in real time, if a fault has landed.
+    pub(super) response: Option<Response>,
     /// Whether its makespan shows what its faults have cost.
     pub(super) is_priced: bool,
 }
@@ -468,6 +470,7 @@ impl Experiment {
                         case,
                         twin,
                         tried,
+                        response: judged.response,
                         is_priced,
                     })
                 },
@@ -485,11 +488,6 @@ impl Experiment {
     /// The identity of the case of the run with that number.
     pub(super) fn identity(&self, number: usize) -> u64 {
         self.cases[(number - 1) / self.plan.policies.len()].identity
-    }
-
-    /// How the team responded in the run with that number.
-    pub(super) fn response(&self, number: usize) -> Option<Response> {
-        self.judged(number)?.response
     }
 
     /// The deviations of the run with that number.

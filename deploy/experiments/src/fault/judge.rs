@@ -13,8 +13,6 @@ use lamma_planning::mission::result::{Deviation, OutcomeKind};
 use lamma_protocol::is_channel;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
-
-use lamma_team::inject::Times;
 use lamma_team::inject::evidence::Evidence;
 use lamma_team::job_totals::JobTotals;
 use lamma_team::run::world::World;
@@ -54,8 +52,11 @@ pub struct Score {
     pub replanned_robots: Option<u64>,
     /// Steps that did again what was done before, beyond those of the clean run.
     pub repeated: u64,
-    /// How often a sub-task went to another robot.
+    /// Jobs that the faults have passed to other robots.
     pub reassigned: u64,
+    /// The clean run's reward less its own, in a world with rewards.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_reward: Option<f64>,
 }
 
 impl Score {
@@ -82,8 +83,6 @@ pub struct Tried {
     pub evidence: Vec<Evidence>,
     /// How the run ended.
     pub outcome: OutcomeKind,
-    /// How long the team took from the first fault.
-    pub times: Times,
     /// How long the run took, in milliseconds.
     pub took_ms: f64,
 }
@@ -134,11 +133,11 @@ impl Judged {
                 replanned_robots: None,
                 repeated: 0,
                 reassigned: 0,
+                lost_reward: None,
             },
             why: why.into(),
             evidence: faults.into_iter().map(of).collect(),
             outcome: OutcomeKind::Success,
-            times: Times::default(),
             took_ms: 0.0,
         };
         Judged { tried, only_lost_goals_open: false, response: None, deviations: Vec::new() }
@@ -234,7 +233,7 @@ impl Outlook {
 
     /// Judges a run that met these faults.
     pub(crate) fn judge(&self, trial: &Trial, twin: &Twin, clairvoyant_makespan: Option<f64>) -> Judged {
-        let Trial { result, story, audit, evidence, .. } = trial;
+        let Trial { result, story, history, account, audit, evidence, .. } = trial;
         let makespan = result.plan.makespan;
         let rewards = twin.reward.zip(JobTotals::of(&result.jobs).collected());
         let (verdict, why) = match (trial.failure(&twin.early), &self.missed, &self.answer) {
@@ -266,7 +265,8 @@ impl Outlook {
         let parts = scored(&audit.parts, &audit.optional);
         let (total, reached) = (parts.len(), parts.iter().filter(|part| part.reached).count());
         let steps = story.course(trial.spec.source.robot_names()).of("the team");
-        let first = evidence.iter().filter_map(|one| one.at_ms).min_by(f64::total_cmp);
+        // Rounded, so that 0.3 less 0.1 is 0.2.
+        let lost_reward = rewards.map(|(clean, own)| ((clean - own) * 1e9).round() / 1e9);
         let tried = Tried {
             score: Score {
                 verdict,
@@ -280,14 +280,14 @@ impl Outlook {
                 extra_steps: verdict
                     .is_kept()
                     .then(|| steps.cast_signed() - twin.course.of("the team").cast_signed()),
-                replanned_robots: verdict.is_kept().then(|| story.replanned_robots()),
-                repeated: story.repeated().saturating_sub(twin.repeated),
-                reassigned: story.reassigned(),
+                replanned_robots: verdict.is_kept().then(|| history.replanned_robots() as u64),
+                repeated: (history.repeated_steps() as u64).saturating_sub(twin.repeated),
+                reassigned: account.reassigned_jobs() as u64,
+                lost_reward: lost_reward.filter(|_| verdict != Verdict::NotLanded),
             },
             why,
             evidence: evidence.clone(),
             outcome: result.outcome,
-            times: first.map(|ms| story.times((ms * 1e3) as u64)).unwrap_or_default(),
             took_ms: trial.cost.wall_ms,
         };
         Judged {

@@ -11,7 +11,6 @@ use lamma_measures::run::RunMeasures;
 use lamma_planning::mission::result::{Deviation, DeviationCode, JobState, OutcomeKind};
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::Transport;
-use lamma_team::account::{History, RunAccount};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap};
 use lamma_team::fault::{Onset, Outage};
@@ -112,7 +111,6 @@ impl Observation {
         // A fault that has not landed does not explain why the mission failed.
         let own_failure = failure.filter(|_| judged.tried.score.verdict == Verdict::NotLanded);
         let progress = judged.response.map(|response| Progress::of(&trial, &faults, response));
-        let account = RunAccount::of(&History::of(trial.story.lines.clone()));
         Ok(Observation {
             outcome: trial.result.outcome,
             verdict: judged.tried.score.verdict,
@@ -127,7 +125,7 @@ impl Observation {
             deviations,
             reading: own_reading(spec, &trial.mission),
             stages: Some(stages(&trial.story.lines)),
-            measures: Some(RunMeasures::of(&trial.ended(&account), is_completed, folder)?),
+            measures: Some(RunMeasures::of(&trial.ended(), is_completed, folder)?),
         })
     }
 

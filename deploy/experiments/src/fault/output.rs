@@ -98,7 +98,7 @@ impl Output<'_> {
     /// All tables; with paired tests if several policies ran.
     pub fn tables(&self) -> Result<Vec<Table>, Failure> {
         let mut tables = summary::tables(self.rows);
-        tables.push(summary::time_on_the_clock(self.experiment, self.rows));
+        tables.push(summary::time_on_the_clock(self.rows));
         tables.extend(summary::impossible(self.rows, &self.experiment.only_lost_goals_open()));
         tables.extend(paired(&Contender::all(&self.results(), "")?));
         let of_run =
@@ -193,11 +193,12 @@ impl Output<'_> {
                 score.goal_share(),
                 score.clairvoyant_makespan,
                 score.extra_steps,
-                score.replanned_robots
+                score.replanned_robots,
+                score.lost_reward
             ])
         });
         let columns = "run,task,seed,fault,verdict,outcome,makespan,clean_makespan,repeated,reassigned,why,\
-                       recovery,goal_share,clairvoyant_makespan,extra_steps,replanned_robots";
+                       recovery,goal_share,clairvoyant_makespan,extra_steps,replanned_robots,lost_reward";
         table::csv(columns, rows, self.experiment.partial().is_some())
     }
 
@@ -215,7 +216,7 @@ impl Output<'_> {
             },
         ]);
         for run in experiment.runs() {
-            let (Run { number, task, seed, case, tried, .. }, makespan) = (run, run.makespan());
+            let (Run { number, task, seed, case, tried, response, .. }, makespan) = (run, run.makespan());
             let run = runs::Run {
                 seed,
                 cell: vec![case.arm, (number - 1) % plan.policies.len()],
@@ -231,10 +232,7 @@ impl Output<'_> {
                 ("wall_ms", json!(tried.took_ms)),
             ];
             let last = [("run", json!(number)), deviations::field(experiment.deviations(number))];
-            table.push(
-                run,
-                fields.into_iter().chain(Response::fields(experiment.response(number))).chain(last),
-            );
+            table.push(run, fields.into_iter().chain(Response::fields(response)).chain(last));
         }
         table
     }
@@ -253,13 +251,14 @@ impl Output<'_> {
     fn timings(&self, place: &Workspace) -> Value {
         // Relative where possible, so that the folder can be moved.
         let folders = place.runs.strip_prefix(place.log.folder()).unwrap_or(&place.runs);
-        let runs = self.experiment.runs().map(|Run { number, twin, tried, .. }| {
+        let runs = self.experiment.runs().map(|Run { number, twin, tried, response, .. }| {
+            let time = |of: fn(Response) -> Option<f64>| response.and_then(of);
             let run = json!({
                 "run": number, "run_dir": folder_of(folders, number).to_string_lossy(), "took_ms": tried.took_ms,
-                "clean_ms": twin.took_ms, "notice_ms": tried.times.notice, "reassign_ms": tried.times.reassign,
-                "useful_ms": tried.times.useful,
+                "clean_ms": twin.took_ms, "notice_ms": time(|it| it.detection),
+                "reassign_ms": time(|it| it.replanning), "useful_ms": time(|it| it.resumption),
             });
-            merged(run, Response::fields(self.experiment.response(number)).into_iter().collect())
+            merged(run, Response::fields(response).into_iter().collect())
         });
         let summary = self.rows.iter().map(|row| {
             let quantiles = |values: Vec<f64>| {
@@ -267,10 +266,10 @@ impl Output<'_> {
                 json!({ "median": of(0.5), "p95": of(0.95), "p99": of(0.99), "n": values.len() })
             };
             let spread = |time| quantiles(row.times(time));
-            let responses = || row.runs.iter().filter_map(|run| self.experiment.response(run.number));
+            let responses = || row.runs.iter().filter_map(|run| run.response);
             json!({
-                "fault": row.line, "recovery": row.recovery, "notice_ms": spread(|t| t.notice),
-                "reassign_ms": spread(|t| t.reassign), "useful_ms": spread(|t| t.useful),
+                "fault": row.line, "recovery": row.recovery, "notice_ms": spread(|it| it.detection),
+                "reassign_ms": spread(|it| it.replanning), "useful_ms": spread(|it| it.resumption),
                 "extra_ms": quantiles(row.extra_ms()),
                 "outage_ms": quantiles(responses().map(|response| response.outage).collect()),
                 "recovery_ms": quantiles(responses().filter_map(|response| response.recovery).collect()),

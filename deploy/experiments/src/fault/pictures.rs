@@ -51,9 +51,9 @@ pub fn all(experiment: &Experiment, rows: &[Row<'_>]) -> Vec<(&'static str, Stri
     };
     let makespan = vec![chart("makespan relative to the clean run", &|row| row.ratios())];
     let times = vec![
-        chart("fault to detection, ms", &|row| row.times(|t| t.notice)),
-        chart("detection to a new plan, ms", &|row| row.times(|t| t.reassign)),
-        chart("fault to the next useful step, ms", &|row| row.times(|t| t.useful)),
+        chart("fault to detection, ms", &|row| row.times(|response| response.detection)),
+        chart("detection to a new plan, ms", &|row| row.times(|response| response.replanning)),
+        chart("fault to the next useful step, ms", &|row| row.times(|response| response.resumption)),
     ];
     for (file, charts) in [("makespan.svg", makespan), ("times.svg", times)] {
         if charts[0].series.iter().any(|series| !series.points.is_empty()) {

@@ -16,3 +16,11 @@ pub fn older_rules(results: &Value) -> Option<String> {
         )
     })
 }
+
+/// A notice for results whose `reassigned` counts sub-tasks, and whose `repeated` counts the moves outside a household.
+pub(super) fn older_scores(results: &Value) -> Option<String> {
+    let version = results["lamma"].as_str().filter(|it| it.starts_with("0.1.") || it.starts_with("0.2."))?;
+    Some(format!(
+        "lamma {version} counted `repeated` and `reassigned` differently, so do not compare them with new results"
+    ))
+}

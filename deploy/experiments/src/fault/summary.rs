@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::Recovery;
-use lamma_measures::response::{Detector, Response};
+use lamma_measures::response::Response;
+use lamma_team::account::Detector;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::is_drawn;
-use lamma_team::inject::Times;
 use serde::Serialize;
 
 use super::experiment::{Experiment, Run};
@@ -30,6 +30,8 @@ pub struct Totals {
     replanned_robots: Option<Mean>,
     repeated: u64,
     reassigned: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lost_reward: Option<Mean>,
 }
 
 impl Totals {
@@ -50,6 +52,7 @@ impl Totals {
             replanned_robots: mean(|score| Some(score.replanned_robots? as f64)),
             repeated: sum(|score| score.repeated),
             reassigned: sum(|score| score.reassigned),
+            lost_reward: mean(|score| score.lost_reward),
         }
     }
 
@@ -176,11 +179,11 @@ impl Row<'_> {
     }
 
     /// One of the recovery times, of all runs that count.
-    pub fn times(&self, of: fn(Times) -> Option<f64>) -> Vec<f64> {
+    pub fn times(&self, of: fn(Response) -> Option<f64>) -> Vec<f64> {
         self.runs
             .iter()
             .filter(|run| run.tried.score.verdict.counts())
-            .filter_map(|run| of(run.tried.times))
+            .filter_map(|run| of(run.response?))
             .collect()
     }
 }
@@ -214,9 +217,9 @@ pub(super) fn impossible(rows: &[Row<'_>], only_lost_goals_open: &BTreeSet<usize
 }
 
 /// Outage, recovery, the extra wall time and the detectors.
-pub(super) fn time_on_the_clock(experiment: &Experiment, rows: &[Row<'_>]) -> Table {
+pub(super) fn time_on_the_clock(rows: &[Row<'_>]) -> Table {
     let cells = |row: &Row<'_>| {
-        let responses = Vec::from_iter(row.runs.iter().filter_map(|run| experiment.response(run.number)));
+        let responses = Vec::from_iter(row.runs.iter().filter_map(|run| run.response));
         let times =
             |of: fn(&Response) -> Option<f64>| spread(&Vec::from_iter(responses.iter().filter_map(of)), 1);
         let mut detectors: BTreeMap<Detector, usize> = BTreeMap::new();
@@ -272,9 +275,9 @@ pub(super) fn tables(rows: &[Row<'_>]) -> Vec<Table> {
             spread(&row.ratios(), 2),
             totals.repeated.to_string(),
             totals.reassigned.to_string(),
-            ms(|t| t.notice),
-            ms(|t| t.reassign),
-            ms(|t| t.useful),
+            ms(|response| response.detection),
+            ms(|response| response.replanning),
+            ms(|response| response.resumption),
         ]
     };
     let mut costs = Table {
@@ -282,13 +285,22 @@ pub(super) fn tables(rows: &[Row<'_>]) -> Vec<Table> {
         heads: vec!["fault", "slowdown", "repeated", "reassigned", "detect ms", "replan ms", "resume ms"],
         rows: rows.iter().map(cost).collect(),
         notes: vec![
-            "slowdown: makespan relative to the clean run; repeated: steps done again; reassigned: sub-tasks \
-             that went to another robot".into(),
+            "slowdown: makespan relative to the clean run; repeated: steps done again, except moves; reassigned: \
+             jobs that went to another robot".into(),
             "detect: time since the fault; replan: time since detection; resume: time from the fault to the \
              first step of the new plan".into(),
         ],
         ..Table::default()
     };
+    let losses =
+        |row: &Row<'_>| Vec::from_iter(row.runs.iter().filter_map(|run| run.tried.score.lost_reward));
+    if rows.iter().any(|row| !losses(row).is_empty()) {
+        costs.heads.insert(1, "lost reward");
+        for (cells, row) in costs.rows.iter_mut().zip(rows) {
+            cells.insert(1, spread(&losses(row), 1));
+        }
+        costs.notes.insert(0, "lost reward: how much less the run collected than the clean run".into());
+    }
     if !rows.iter().flat_map(|row| &row.runs).all(|run| run.is_priced) {
         costs.notes.push(
             "faults on the wall clock have no makespan, and so no slowdown: see the wall-clock time".into(),

@@ -17,7 +17,7 @@ use lamma_planning::mission::result::{Deviation, DeviationCode, OutcomeKind, Run
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::message::Act;
 use lamma_protocol::record::{Entry, Line};
-use lamma_team::account::RunAccount;
+use lamma_team::account::{History, RunAccount};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
@@ -77,6 +77,8 @@ pub(super) struct Trial {
     pub world: Arc<World>,
     pub result: RunResult,
     pub story: RunLog,
+    pub history: History,
+    pub account: RunAccount,
     pub cost: Cost,
     pub evidence: Vec<Evidence>,
     pub mission: MissionSpec,
@@ -151,8 +153,8 @@ impl RunRecord for Trial {
 }
 
 impl Trial {
-    pub(super) fn ended<'a>(&'a self, account: &'a RunAccount) -> EndedRun<'a> {
-        let Trial { spec, world, result, mission, audit, .. } = self;
+    pub(super) fn ended(&self) -> EndedRun<'_> {
+        let Trial { spec, world, result, account, mission, audit, .. } = self;
         EndedRun { spec, world, result, account, mission, parts: &audit.parts, optional: &audit.optional }
     }
 
@@ -164,7 +166,7 @@ impl Trial {
             course: story.course(self.spec.source.robot_names()),
             handled: story.handled(),
             first_changes: story.first_changes(),
-            repeated: story.repeated(),
+            repeated: self.history.repeated_steps() as u64,
             early: self.audit.early.clone(),
             took_ms: self.cost.wall_ms,
             mission: self.mission.clone(),
@@ -175,7 +177,11 @@ impl Trial {
     /// How the team responded to the faults; None if none has landed.
     pub fn response(&self, is_completed: bool) -> Option<Response> {
         let faults = Faults { faults: &self.spec.injected(), evidence: &self.evidence };
-        faults.response(&self.story.lines, is_completed)
+        faults.response(
+            &self.story.lines,
+            |onset| self.account.first_reaction(&self.history, onset),
+            is_completed,
+        )
     }
 
     /// Runs with these faults.
@@ -206,7 +212,9 @@ impl Trial {
         let mission = mission(&spec, &world, understood)?;
         let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
         let audit = audit(&spec, &world, replay, &story, &mission, faults, &evidence)?;
-        Ok(Trial { spec, world, result, story, cost, evidence, mission, audit })
+        let history = History::of(story.lines.clone());
+        let account = RunAccount::of(&history);
+        Ok(Trial { spec, world, result, story, history, account, cost, evidence, mission, audit })
     }
 
     /// Whether parts of the mission are open, and every unmet condition names lost robots and no other robot.

@@ -6,7 +6,8 @@ use lamma_team::account::{FaultAccount, Handover};
 use super::is_verbose;
 use super::listing::first;
 
-/// When it struck, was noticed and ended, if it struck once, and then the jobs that changed hands.
+/// When it struck, was noticed and ended, if it struck once, then the jobs that changed hands, and the reward that
+/// it has cost.
 pub(super) fn lines(fault: &FaultAccount, rounding: Rounding) -> Vec<String> {
     let mut lines = Vec::new();
     if let [strike] = &fault.strikes[..] {
@@ -19,7 +20,13 @@ pub(super) fn lines(fault: &FaultAccount, rounding: Rounding) -> Vec<String> {
     }
     let handovers = Vec::from_iter(fault.handovers.iter().map(handover));
     lines.extend(if is_verbose() { handovers } else { first(handovers) });
+    lines.extend(fault.lost_reward.and_then(loss));
     lines
+}
+
+/// `None` if no reward was lost.
+pub(super) fn loss(reward: f64) -> Option<String> {
+    (reward > 0.0).then(|| format!("a reward of {reward} was lost with the jobs that left the plan"))
 }
 
 fn handover(Handover { job, from, to }: &Handover) -> String {

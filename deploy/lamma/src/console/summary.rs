@@ -58,11 +58,11 @@ fn service_line(findings: &Findings) -> String {
     )
 }
 
-/// The makespan that a run's faults have changed. Where jobs arrive, the first plan is for other work.
+/// The makespan that a run's faults have changed.
 fn first_plan_line(findings: &Findings) -> String {
     let account = findings.account.as_ref().filter(|it| it.faults.iter().any(|fault| fault.landed));
-    let planned = account.and_then(|it| it.planned_end.filter(|end| Some(*end) != it.makespan));
-    let Some(planned) = planned.filter(|_| findings.service.is_none()) else { return String::new() };
+    let planned = account.and_then(|it| it.comparable_end.filter(|end| Some(*end) != it.makespan));
+    let Some(planned) = planned else { return String::new() };
     format!("{HEAD}before{HEAD:#}   makespan {} in the first plan\n", findings.rounding.time(planned))
 }
 
@@ -109,6 +109,9 @@ pub fn summary(launched: &Launched, findings: &Findings) -> String {
                 plain(&findings.names.sentence(&faults.join("; ")))
             );
         }
+    }
+    if let Some(loss) = findings.account.as_ref().and_then(|account| faults::loss(account.lost_reward)) {
+        let _ = writeln!(out, "{HEAD}{:8}{HEAD:#} {loss}", "lost");
     }
     out += &first_plan_line(findings);
     if let Some(account) = ModelUsage::read(&launched.folder) {

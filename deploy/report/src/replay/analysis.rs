@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use lamma_protocol::is_channel;
-use lamma_team::account::{Activity, Delay, Kind, RobotAccount, RunAccount, SIMULTANEOUS, Step};
+use lamma_team::account::{Activity, Delay, Kind, RobotAccount, RunAccount, SIMULTANEOUS, Spans, Step};
 
 use super::resources::Resource;
 use super::run::Run;
@@ -15,10 +15,19 @@ const MOST_LISTED: usize = 5;
 const CRITICAL_SHARE: f64 = 0.4;
 /// Waiting for each other is the bottleneck if it takes this share of the time in which robots have work.
 const WAITING_SHARE: f64 = 0.2;
+/// A robot's outages are the bottleneck if they hold the critical path up for this share of the run.
+const OUTAGE_SHARE: f64 = 0.2;
 
 /// What limited the makespan most.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Bottleneck {
+    /// The outages of a robot.
+    Outage {
+        /// Whose.
+        name: String,
+        /// The share of the run in which they held the critical path up.
+        share: f64,
+    },
     /// Something that robots use one at a time.
     Resource {
         /// Its object, or else its predicate.
@@ -48,6 +57,7 @@ impl Bottleneck {
     /// A few words that stay the same between similar runs.
     pub fn label(&self) -> &str {
         match self {
+            Bottleneck::Outage { .. } => "an outage",
             Bottleneck::Resource { name, .. } => name,
             Bottleneck::Waiting { .. } => "waiting for each other",
             Bottleneck::Robot { .. } => "the busiest robot",
@@ -57,7 +67,8 @@ impl Bottleneck {
     /// The share that its sentence gives.
     pub fn share(&self) -> f64 {
         match self {
-            Bottleneck::Resource { busy: share, .. }
+            Bottleneck::Outage { share, .. }
+            | Bottleneck::Resource { busy: share, .. }
             | Bottleneck::Waiting { share, .. }
             | Bottleneck::Robot { busy: share, .. } => *share,
         }
@@ -68,6 +79,9 @@ impl fmt::Display for Bottleneck {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let share = percent(self.share());
         match self {
+            Bottleneck::Outage { name, .. } => {
+                write!(f, "{name} is silent, and holds up the critical path, for {share} of the time")
+            }
             Bottleneck::Resource { name, .. } => write!(f, "{name} is busy {share} of the time"),
             Bottleneck::Waiting { longest, .. } => {
                 write!(f, "robots with tasks spend {share} of the time waiting")?;
@@ -113,14 +127,15 @@ pub(crate) struct Analysis {
 
 impl Analysis {
     pub fn of(run: &Run, account: &RunAccount) -> Analysis {
-        let delays = run.history.steps.delays(&run.history.names);
+        let delays = run.history.delays();
         // Steps that end together are recorded in any order, which must not decide the critical path.
         let last = ended(run).max_by(|(_, a), (_, b)| {
             let by_robot = || (a.id.number, &b.applied.robot).cmp(&(b.id.number, &a.applied.robot));
             a.applied.end.total_cmp(&b.applied.end).then_with(by_robot)
         });
         let mut path: Vec<usize> =
-            std::iter::successors(last.map(|(index, _)| index), |at| delays[*at].cause).collect();
+            std::iter::successors(last.map(|(index, _)| index), |&at| predecessor(run, &delays, at))
+                .collect();
         path.reverse();
         let resources = run.resources.all().map(|resource| Usage {
             name: resource.name.clone(),
@@ -131,7 +146,8 @@ impl Analysis {
         let span = account.end - account.start;
         let mut analysis = Analysis { span, delays, resources, places, path, bottleneck: None };
         if span > 0.0 {
-            let limit = analysis.critical_resource(run).or_else(|| analysis.waiting(run, account));
+            let limit = analysis.critical_outage(run).or_else(|| analysis.critical_resource(run));
+            let limit = limit.or_else(|| analysis.waiting(run, account));
             analysis.bottleneck = limit.or_else(|| analysis.critical_robot(run, account));
         }
         analysis.resources = busiest(analysis.resources);
@@ -171,6 +187,29 @@ impl Analysis {
              performed by {whose}: {}",
             parts.join(", ")
         )
+    }
+
+    /// The robot whose outages have suspended steps of the critical path, or kept them from beginning, for longest.
+    fn critical_outage(&self, run: &Run) -> Option<Bottleneck> {
+        let history = &run.history;
+        let (mut delays, mut ready) = (BTreeMap::<usize, f64>::new(), history.start());
+        for step in self.path.iter().map(|index| &history.steps.all[*index]) {
+            let (start, end) = (step.applied.start, step.applied.end);
+            let mut add = |robot: usize, spans: &Spans, from: f64, to: f64| {
+                *delays.entry(robot).or_default() += spans.within(from, to).map(|(a, b)| b - a).sum::<f64>();
+            };
+            if start > ready + SIMULTANEOUS
+                && let Some(robot) = history.returning(start)
+            {
+                add(robot, &history.members[robot].silences, ready, start);
+            }
+            step.crew().for_each(|robot| add(robot, &history.members[robot].standstills, start, end));
+            ready = end;
+        }
+        let (robot, delay) = delays.into_iter().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        let share = delay / self.span;
+        (share >= OUTAGE_SHARE)
+            .then(|| Bottleneck::Outage { name: history.names.all()[robot].clone(), share })
     }
 
     /// The resource that several robots hold for the largest part of the critical path.
@@ -237,6 +276,19 @@ impl Analysis {
             team_busy: of_team / self.span / account.robots.len() as f64,
         })
     }
+}
+
+/// The step before this one on the critical path. A step that has waited for a robot's return follows the last one that
+/// the robot took before.
+fn predecessor(run: &Run, delays: &[Delay], index: usize) -> Option<usize> {
+    let (steps, cause) = (&run.history.steps.all, delays[index].cause);
+    let start = steps[index].applied.start;
+    let has_slack = cause.is_none_or(|cause| steps[cause].applied.end < start - SIMULTANEOUS);
+    if has_slack && let Some(robot) = run.history.returning(start) {
+        let is_earlier = |step: &Step| step.applied.end <= start && step.crew().any(|it| it == robot);
+        return steps[..index].iter().rposition(is_earlier);
+    }
+    cause
 }
 
 fn busy_time(robot: &RobotAccount) -> f64 {

@@ -31,7 +31,7 @@ pub(super) fn motion(room: &Room, facts: &[String], robots: usize) -> Motion {
     }
     let object_at = vec!["in".into(), "holding".into()];
     let mut motion = Motion::new(site, Predicates { object_at, nested: true, ..Predicates::default() });
-    (0..robots).for_each(|robot| motion.move_robot(robot, Move { start: 0.0, end: 0.0, place: 0 }));
+    (0..robots).for_each(|robot| motion.move_robot(robot, Move::new(0.0, 0.0, 0)));
     motion
 }
 

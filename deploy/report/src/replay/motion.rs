@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::record::Change;
+use lamma_protocol::record::{Applied, Change};
 use lamma_team::account::{Names, words};
 
 use super::layout::Point;
@@ -15,6 +15,14 @@ pub(crate) struct Move {
     pub start: f64,
     pub end: f64,
     pub place: usize,
+    /// The share of the way at which it was aborted. The next move then puts the robot back.
+    pub aborted_at: Option<f64>,
+}
+
+impl Move {
+    pub fn new(start: f64, end: f64, place: usize) -> Move {
+        Move { start, end, place, aborted_at: None }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,11 +108,25 @@ impl Motion {
         }
     }
 
+    /// A move that has covered a share of its way, after which its robot is back at its origin. It has changed no fact, so
+    /// its destination is the last other place among its arguments.
+    pub(crate) fn abort_move(&mut self, robot: usize, step: &Applied, share: f64) {
+        let Some(origin) = self.place_of_robot(robot) else { return };
+        let places = &self.site.places;
+        let named = step.args.windows(places.all()[origin].split(' ').count());
+        let Some(place) = named.filter_map(|name| places.find(&name.join(" "))).rfind(|it| *it != origin)
+        else {
+            return;
+        };
+        self.move_robot(robot, Move { aborted_at: Some(share), ..Move::new(step.start, step.end, place) });
+        self.move_robot(robot, Move::new(step.end, step.end, origin));
+    }
+
     /// A robot that is added to a standing team has its facts before its process, and was taken for a thing.
     pub(crate) fn becomes_robot(&mut self, name: &str, robot: usize, time: f64) {
         let Some(thing) = self.thing_names.find(name) else { return };
         if let Holder::Place(place) = self.holder(thing) {
-            self.move_robot(robot, Move { start: time, end: time, place });
+            self.move_robot(robot, Move::new(time, time, place));
         }
         self.things[thing].history.clear();
     }
@@ -135,7 +157,7 @@ impl Motion {
         for (subject, holder) in &added {
             let place = self.site.places.find(holder);
             if let (Some(robot), Some(place)) = (robots.find(subject), place) {
-                self.move_robot(robot, Move { start, end, place });
+                self.move_robot(robot, Move::new(start, end, place));
             } else if let Some(thing) = self.thing_names.find(subject)
                 && !(place.is_some() && self.is_riding(thing))
             {

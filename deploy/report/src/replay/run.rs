@@ -273,7 +273,18 @@ impl Run {
         let origin = motion.place_of_robot(robot);
         let destination = household::destination(motion, &step.applied).filter(|_| self.history.is_household);
         if let Some(place) = destination.filter(|_| step.is_done()) {
-            motion.move_robot(robot, Move { start, end, place });
+            motion.move_robot(robot, Move::new(start, end, place));
+        }
+        if step.kind == Kind::Aborted
+            && self.history.is_move(&step.applied.action)
+            && !self.history.is_household
+        {
+            let stood: f64 =
+                self.history.members[robot].standstills.within(start, end).map(|(a, b)| b - a).sum();
+            let share = (end - start - stood) / step.full_duration();
+            if share > 0.0 {
+                motion.abort_move(robot, &step.applied, share.min(1.0));
+            }
         }
         motion.apply(start, end, &step.applied.change, names);
         self.whereabouts[index] = Whereabouts { origin, place: motion.place_of_robot(robot) };

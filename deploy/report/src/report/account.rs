@@ -43,6 +43,7 @@ struct JobRow(
 #[derive(Serialize)]
 pub(super) struct ShownAccount {
     makespan: Option<Short>,
+    /// Of the first plan, if the makespan can be compared with it.
     planned_end: Option<Short>,
     /// Such as `10 of 12 jobs`, and `reward 68 of 88`.
     totals: String,
@@ -78,7 +79,7 @@ impl ShownAccount {
         let events = events.take(MOST_EVENTS).collect();
         let shown = ShownAccount {
             makespan: account.makespan.map(Short),
-            planned_end: account.planned_end.map(Short),
+            planned_end: account.comparable_end.map(Short),
             totals: JobTotals::of(&account.jobs).to_string(),
             jobs: account.jobs.into_iter().map(job_row).collect(),
             faults: account.faults.into_iter().map(card).collect(),
@@ -107,6 +108,7 @@ fn card(mut fault: FaultAccount) -> Value {
     let mut card = json!(fault);
     (card["strike_count"], card["handover_count"]) = (counts.0.into(), counts.1.into());
     card["replanned"] = fault.replanned.into();
+    card["planned_end_before"] = fault.planned_end_before.into();
     card
 }
 

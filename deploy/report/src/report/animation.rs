@@ -203,10 +203,17 @@ impl Animation<'_> {
     fn course(&self, robot: usize) -> Vec<(f64, Point)> {
         let (track, stands) = (self.motion.track(robot), &self.motion.site.stands);
         let mut keys = Vec::from_iter(track.first().map(|first| (self.start, stands[first.place])));
-        for pair in track.windows(2) {
-            let (from, to) = (pair[0].place, pair[1]);
+        for &[last, to] in track.array_windows() {
+            let from = last.place;
+            if last.aborted_at.is_some() {
+                keys.push((to.end, stands[to.place]));
+                continue;
+            }
             let corners = self.ways.get(&(from, to.place)).map_or(&[][..], Vec::as_slice);
-            let way = [&[stands[from]], corners, &[stands[to.place]]].concat();
+            let goal = to.aborted_at.map_or(stands[to.place], |share| {
+                [0, 1].map(|axis| stands[from][axis] + (stands[to.place][axis] - stands[from][axis]) * share)
+            });
+            let way = [&[stands[from]], corners, &[goal]].concat();
             let length: f64 = way.windows(2).map(|leg| distance(leg[0], leg[1])).sum();
             let mut covered = 0.0;
             keys.push((to.start, way[0]));
@@ -224,7 +231,7 @@ impl Animation<'_> {
                 covered += distance(leg[0], leg[1]);
                 keys.push((to.start + (to.end - to.start) * covered / length, leg[1]));
             }
-            keys.push((to.end, stands[to.place]));
+            keys.push((to.end, goal));
         }
         keys.extend(track.last().map(|last| (self.start + self.period, stands[last.place])));
         keys.dedup();

@@ -48,11 +48,14 @@ struct StepRow<'a>(
 #[derive(Serialize)]
 struct PlannedRow(usize, Short, Short, bool, #[serde(skip_serializing_if = "Vec::is_empty")] Vec<String>);
 
+/// Start, end, place, and for an aborted move the share of its way that it has covered.
+#[derive(Serialize)]
+struct MoveRow(Short, Short, usize, #[serde(skip_serializing_if = "Option::is_none")] Option<Short>);
+
 #[derive(Serialize)]
 struct Member<'a> {
     name: &'a str,
-    /// Start, end and place of each move.
-    track: Vec<(Short, Short, usize)>,
+    track: Vec<MoveRow>,
     removed: Option<Short>,
     /// `None` for a channel of the equipment.
     #[serde(flatten)]
@@ -194,7 +197,9 @@ fn team<'a>(run: &'a Run, account: &RunAccount) -> Vec<Member<'a>> {
         let track = run.motion.iter().flat_map(|motion| motion.track(index));
         Member {
             name,
-            track: track.map(|to| (Short(to.start), Short(to.end), to.place)).collect(),
+            track: track
+                .map(|to| MoveRow(Short(to.start), Short(to.end), to.place, to.aborted_at.map(Short)))
+                .collect(),
             removed: run.removals[index].map(Short),
             account: own.map(|robot| ShownRobot::of(robot, &run.history.members[index])),
             battery: batteries.get(&Some(index)).copied(),

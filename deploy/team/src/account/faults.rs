@@ -1,16 +1,19 @@
 //! One account for each fault: those that were injected, and each incident that none of them explains.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::record::{Applied, Entry, Injected, Refused};
+use lamma_protocol::record::{Applied, Entry, Injected, JobResult, JobState, Refused};
 use serde::Serialize;
 
-use super::handovers::{Handover, Handovers};
+use super::answers::{self, Answers};
+use super::handovers::{self, Handover};
 use super::history::History;
 use super::incidents::{Cause, EQUIPMENT, FaultEvent, Incident};
+use super::reaction::{Reaction, Reactions};
 use super::stored;
 use crate::fault::grammar::{Blow, Fault, Mishap, Weather};
 use crate::inject::disturbance::is_logged_as;
+use crate::job_totals::JobTotals;
 
 /// A fault and what came of it. Times are logical.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -28,9 +31,17 @@ pub struct FaultAccount {
     pub handovers: Vec<Handover>,
     /// When the last plan that responded to it was to end.
     pub planned_end: Option<f64>,
-    /// The coordinator's reason for the first such plan.
+    /// When the plan that it ended was to end. `None` if other plans came between that and its last response.
+    #[serde(skip)]
+    pub planned_end_before: Option<f64>,
+    /// The reward of the jobs that it has taken out of the plan for good. `None` unless the run has ended and has rewards.
+    pub lost_reward: Option<f64>,
+    /// The coordinator's reason for the first plan that responded to it.
     #[serde(skip)]
     pub replanned: Option<String>,
+    /// `None` if it was never noticed.
+    #[serde(skip)]
+    pub reaction: Option<Reaction>,
     /// In the order of their real times.
     #[serde(skip)]
     pub events: Vec<FaultEvent>,
@@ -47,6 +58,14 @@ pub struct Strike {
     pub ended: Option<f64>,
 }
 
+/// A fault's account, before it is known what the other faults have caused.
+struct Draft {
+    account: FaultAccount,
+    /// `None` unless it was injected and has landed.
+    fault: Option<Fault>,
+    answers: Answers,
+}
+
 /// Sorted by when they first struck. Those without a logical time follow in the order of the log.
 pub(super) fn of(history: &History) -> Vec<FaultAccount> {
     // An epoch also lists the robots that were removed, which is no fault.
@@ -59,13 +78,13 @@ pub(super) fn of(history: &History) -> Vec<FaultAccount> {
     injected.sort_by_key(|(_, _, fault)| {
         matches!(fault, Some(Fault::Failures(_) | Fault::Link(..) | Fault::Process(_, Blow::Pause(_), _)))
     });
-    let (mut handovers, mut all) = (Handovers::new(history), Vec::new());
+    let mut all = Vec::new();
     for (t, line, fault) in injected {
         // A change of the world that was not possible has its event too.
         let fault = fault.filter(|fault| line.landed || matches!(fault, Fault::World(..)));
         let mut own = fault.as_ref().map(|fault| claim(&mut unclaimed, fault, line)).unwrap_or_default();
         own.retain(|_| line.landed);
-        let mut account = account_of(history, &own, &mut handovers);
+        let mut account = account_of(history, &own);
         (account.fault, account.number) = (Some(line.fault.clone()), line.number);
         (account.landed, account.text) = (line.landed, line.evidence.clone());
         fault.iter().for_each(|fault| add_injected_times(&mut account, fault, line, history.steps.now()));
@@ -73,7 +92,8 @@ pub(super) fn of(history: &History) -> Vec<FaultAccount> {
         let t = account.events.first().map_or(t, |first| first.t.min(t));
         let time = account.strikes.first().and_then(|strike| strike.struck);
         account.events.insert(0, FaultEvent { t, time, entry: Entry::Injected(line.clone()) });
-        all.push(account);
+        let fault = fault.filter(|_| line.landed);
+        all.push(Draft { account, answers: answers::of(history, &own, fault.as_ref()), fault });
     }
     // Until the run ends, the log has only the numbers of its outages' faults.
     let mut groups: BTreeMap<(u32, usize), Vec<&Incident>> = BTreeMap::new();
@@ -82,14 +102,64 @@ pub(super) fn of(history: &History) -> Vec<FaultAccount> {
         groups.entry(key).or_default().push(incident);
     }
     for own in groups.into_values() {
-        all.push(FaultAccount { text: text_of(own[0]), ..account_of(history, &own, &mut handovers) });
+        let account = FaultAccount { text: text_of(own[0]), ..account_of(history, &own) };
+        all.push(Draft { account, fault: None, answers: answers::of(history, &own, None) });
     }
-    all.sort_by_key(|fault| fault.events.first().map(|event| event.t));
-    let time = |fault: &FaultAccount| fault.strikes.first().and_then(|it| it.struck.or(it.noticed));
-    if all.iter().all(|fault| time(fault).is_some() || fault.strikes.is_empty()) {
+    all.sort_by_key(|draft| draft.account.events.first().map(|event| event.t));
+    let time = |draft: &Draft| draft.account.strikes.first().and_then(|it| it.struck.or(it.noticed));
+    if all.iter().all(|draft| time(draft).is_some() || draft.account.strikes.is_empty()) {
+        // The real times of faults at one logical time vary between runs.
+        all.sort_by_key(|draft| draft.account.number.unwrap_or(u32::MAX));
         all.sort_by(|a, b| time(a).unwrap_or(f64::INFINITY).total_cmp(&time(b).unwrap_or(f64::INFINITY)));
     }
-    all
+    with_consequences(history, all)
+}
+
+fn with_consequences(history: &History, drafts: Vec<Draft>) -> Vec<FaultAccount> {
+    let explained = BTreeSet::from_iter(drafts.iter().flat_map(|draft| draft.answers.keys().copied()));
+    let (unexplained, reactions) = (answers::unexplained(history, &explained), Reactions::new(history));
+    let (mut accounts, mut all_answers) = (Vec::new(), Vec::new());
+    for Draft { mut account, fault, mut answers } in drafts {
+        if let Some(fault) = &fault {
+            answers::add_indirect(&mut answers, history, &unexplained, fault, &account.events);
+        }
+        account.reaction = reactions.to_fault(fault.as_ref(), &account.events, &answers);
+        add_plans(&mut account, history, &answers);
+        accounts.push(account);
+        all_answers.push(answers);
+    }
+    for (account, handovers) in accounts.iter_mut().zip(handovers::of(history, &all_answers)) {
+        account.handovers = handovers;
+    }
+    accounts
+}
+
+fn add_plans(account: &mut FaultAccount, history: &History, answers: &Answers) {
+    let Some((&first, &last)) = answers.keys().next().zip(answers.keys().next_back()) else { return };
+    account.replanned =
+        history.plans.get(&first).and_then(|plan| Some(plan.replanning.as_ref()?.why.clone()));
+    account.planned_end = history.planned_end(last);
+    if history.plans.range(first..=last).all(|(epoch, _)| answers.contains_key(epoch)) {
+        let before = history.plans.range(..first).next_back();
+        account.planned_end_before = before.and_then(|(&epoch, _)| history.planned_end(epoch));
+    }
+}
+
+/// Gives their sum. A job that several faults have taken from its crew counts for the first.
+pub(super) fn add_lost_rewards(accounts: &mut [FaultAccount], jobs: &[JobResult]) -> f64 {
+    if jobs.iter().all(|job| job.reward.is_none()) {
+        return 0.0;
+    }
+    let worth = |jobs: &[JobResult]| JobTotals::of(jobs).reward.map_or(0.0, |reward| reward.offered);
+    let (mut undone, mut lost) =
+        (Vec::from_iter(jobs.iter().filter(|job| job.state != JobState::Done)), Vec::new());
+    for account in accounts {
+        let dropped = account.handovers.iter().filter(|handover| handover.to.is_empty());
+        let (dropped, earlier) = (BTreeSet::from_iter(dropped.map(|handover| &handover.job)), lost.len());
+        lost.extend(undone.extract_if(.., |job| dropped.contains(&job.name)).cloned());
+        account.lost_reward = Some(worth(&lost[earlier..]));
+    }
+    worth(&lost)
 }
 
 /// Takes the incidents that a fault has caused.
@@ -125,26 +195,18 @@ fn claim<'a>(unclaimed: &mut Vec<&'a Incident>, fault: &Fault, line: &Injected) 
     unclaimed.extract_if(.., |incident| is_own(incident)).take(most).collect()
 }
 
-fn account_of(history: &History, incidents: &[&Incident], handovers: &mut Handovers<'_>) -> FaultAccount {
+fn account_of(history: &History, incidents: &[&Incident]) -> FaultAccount {
     let mut account = FaultAccount { landed: true, ..FaultAccount::default() };
-    let mut epochs = Vec::new();
     for incident in incidents {
         let Incident { struck, noticed, .. } = **incident;
         let ended = incident.ended.filter(|end| *end <= history.steps.now());
         account.strikes.push(Strike { member: incident.member.clone(), struck, noticed, ended });
-        epochs.extend(&incident.epochs);
         for event in &incident.events {
             let time = if matches!(event.entry, Entry::Lost { .. }) { noticed } else { event.time };
             account.events.push(FaultEvent { time, ..event.clone() });
         }
     }
     account.events.sort_by_key(|event| event.t);
-    epochs.sort_unstable();
-    epochs.dedup();
-    account.handovers = handovers.over(&epochs);
-    let plan = |epoch: Option<&u64>| history.plans.range(*epoch?..).next();
-    account.replanned = plan(epochs.first()).and_then(|(_, plan)| plan.why.clone());
-    account.planned_end = plan(epochs.last()).and_then(|(&epoch, _)| history.planned_end(epoch));
     account
 }
 

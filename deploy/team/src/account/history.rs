@@ -9,7 +9,7 @@ use lamma_protocol::timing::Time;
 use super::incidents::Incidents;
 use super::names::{Names, words};
 use super::spans::{Span, Spans};
-use super::steps::{Kind, SIMULTANEOUS, Step, StepId, Steps};
+use super::steps::{Delay, Kind, SIMULTANEOUS, Step, StepId, Steps};
 use super::stored;
 
 /// The only move of the household, which has no map.
@@ -24,7 +24,8 @@ pub struct Member {
     pub has_untimed_loss: bool,
     /// When an outage made it stand still.
     pub standstills: Spans,
-    pub(super) silences: Spans,
+    /// When it had an outage of any kind.
+    pub silences: Spans,
     /// Whether the team has lost it, and no outage's end has brought it back.
     pub(super) is_lost: bool,
     pub(super) travel: Time,
@@ -40,9 +41,26 @@ pub struct Member {
 pub(super) struct Planned {
     /// From the epoch's start.
     pub makespan: f64,
-    /// Why the plan before it was given up.
-    pub why: Option<String>,
+    /// Microseconds from the start of the run.
+    pub t: u64,
+    pub replanning: Option<Replanning>,
     pub steps: Vec<StepId>,
+}
+
+/// The coordinator's decision to give a plan up.
+pub(super) struct Replanning {
+    /// Microseconds from the start of the run.
+    pub t: u64,
+    pub why: String,
+    /// The hidden facts that the team has learnt of under that plan.
+    pub discovered: BTreeSet<String>,
+}
+
+/// A `fault` event.
+pub(super) struct ReportedError {
+    /// Microseconds from the start of the run.
+    pub t: u64,
+    pub is_of_coordinator: bool,
 }
 
 /// A run as far as its event log has been read.
@@ -57,8 +75,13 @@ pub struct History {
     pub lacks_start: bool,
     pub(super) incidents: Incidents,
     pub(super) plans: BTreeMap<u64, Planned>,
-    /// The reason for a plan that has not been made yet.
-    replanning: Option<String>,
+    /// The call for a plan that has not been made yet.
+    pub(super) open_replanning: Option<Replanning>,
+    /// The hidden facts that the team has learnt of under the newest plan.
+    discovered: BTreeSet<String>,
+    pub(super) errors: Vec<ReportedError>,
+    /// Whether a goal has arrived after the start.
+    pub(super) has_arrivals: bool,
     pub(super) jobs: Vec<JobResult>,
     pub(super) makespan: Option<f64>,
     pub(super) has_missions: bool,
@@ -106,10 +129,23 @@ impl History {
             }
             Entry::TimedLiterals { .. } => self.has_timed_literals = true,
             Entry::Mission(_) => self.has_missions = true,
-            Entry::Plan(plan) => self.plan(plan),
-            Entry::Replanned { why } => self.replanning = Some(why),
+            Entry::Plan(plan) => self.plan(t, plan),
+            Entry::Replanned { why } => {
+                let t = self.open_replanning.as_ref().map_or(t, |first| first.t);
+                self.open_replanning = Some(Replanning { t, why, discovered: self.discovered.clone() });
+            }
+            // The first plan knows of all that was seen before it.
+            Entry::Belief { change, known, .. } if !self.plans.is_empty() => {
+                self.discovered.extend([change.added, change.deleted, known].into_iter().flatten());
+            }
+            Entry::Fault { .. } => {
+                self.errors.push(ReportedError { t, is_of_coordinator: by == "coordinator" })
+            }
             Entry::Epoch { epoch, lost, time } => self.open_epoch(epoch, &lost, time),
-            Entry::Arrived { time, .. } => self.steps.postpone_epoch(time),
+            Entry::Arrived { time, .. } => {
+                self.has_arrivals |= time > 0.0;
+                self.steps.postpone_epoch(time);
+            }
             Entry::Outcome(outcome) => (self.jobs, self.makespan) = (outcome.jobs, Some(outcome.makespan)),
             Entry::Requested { epoch, step } => {
                 let robot = self.names.find(by)?;
@@ -198,10 +234,11 @@ impl History {
         }
     }
 
-    fn plan(&mut self, plan: Plan) {
-        let planned = self.plans.entry(plan.epoch).or_default();
+    fn plan(&mut self, t: u64, plan: Plan) {
+        self.discovered.clear();
+        let planned = self.plans.entry(plan.epoch).or_insert_with(|| Planned { t, ..Planned::default() });
         planned.makespan = planned.makespan.max(plan.makespan);
-        planned.why = planned.why.take().or(self.replanning.take());
+        planned.replanning = planned.replanning.take().or(self.open_replanning.take());
         for step in &plan.steps {
             let robot = self.names.insert(&step.robot);
             planned.steps.push(StepId { epoch: plan.epoch, robot, number: step.step });
@@ -263,6 +300,17 @@ impl History {
     /// Whether an action takes its robot to another place, for a step that has not shown that.
     pub fn is_move(&self, action: &str) -> bool {
         self.moves.contains(action)
+    }
+
+    /// For each step, why it began no earlier.
+    pub fn delays(&self) -> Vec<Delay> {
+        self.steps.delays(&self.names, |time| self.returning(time).is_some())
+    }
+
+    /// A robot whose outage ends at this logical time.
+    pub fn returning(&self, time: f64) -> Option<usize> {
+        let ends = |silences: &Spans| silences.contains(time - SIMULTANEOUS) && !silences.contains(time);
+        self.members.iter().position(|member| ends(&member.silences))
     }
 
     /// The logical time of the first step that is known.

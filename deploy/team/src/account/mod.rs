@@ -1,23 +1,32 @@
 //! The account of a run: what each robot did when, what became of each job, and what came of each fault.
 //!
-//! It is computed from the event log, in logical time. The report, the text result, the measures, the exports and the
-//! result's JSON all read it, so that they agree. [`History`] collects the log's lines, and [`RunAccount::of`] sums them up.
+//! It is computed from the event log, in logical time. The report, the text result, the measures, the fault experiments,
+//! the exports and the result's JSON all read it, so that they agree.
+//!
+//! [`History`] collects the log's lines, and [`RunAccount::of`] sums them up.
 
+mod answers;
 mod faults;
 mod handovers;
 mod history;
 mod incidents;
 mod intervals;
 mod names;
+mod reaction;
+mod rework;
 mod spans;
 mod steps;
 mod stored;
 
+use std::collections::BTreeSet;
+
 use lamma_protocol::is_channel;
-use lamma_protocol::record::JobResult;
+use lamma_protocol::record::{JobResult, JobState};
 use lamma_protocol::timing::Time;
 use serde::Serialize;
 
+use self::faults::add_lost_rewards;
+use self::reaction::Reactions;
 use crate::run::labels::WrittenNames;
 
 pub use faults::{FaultAccount, Strike};
@@ -26,6 +35,7 @@ pub use history::{History, Member};
 pub use incidents::FaultEvent;
 pub use intervals::{Activity, Interval};
 pub use names::{Names, words};
+pub use reaction::{Detector, Reaction};
 pub use spans::{Span, Spans};
 pub use steps::{Delay, Kind, SIMULTANEOUS, Step, StepId, Steps, partners};
 
@@ -39,6 +49,10 @@ pub struct RunAccount {
     pub end: f64,
     /// When the first plan was to end. `None` for a standing team, which has no such plan.
     pub planned_end: Option<f64>,
+    /// The same, unless the run's makespan says nothing beside it: the first plan lacked jobs that were to come later, or
+    /// the faults have cost reward instead of time.
+    #[serde(skip)]
+    pub comparable_end: Option<f64>,
     /// The end of the last step that was done. `None` until the run has an outcome.
     #[serde(skip)]
     pub makespan: Option<f64>,
@@ -47,6 +61,9 @@ pub struct RunAccount {
     #[serde(skip)]
     pub jobs: Vec<JobResult>,
     pub faults: Vec<FaultAccount>,
+    /// Of all faults together.
+    #[serde(skip)]
+    pub lost_reward: f64,
     /// The plans after the first.
     #[serde(skip)]
     pub replans: Vec<Replan>,
@@ -92,18 +109,46 @@ impl RunAccount {
         }
         let mut replans = Vec::new();
         for (epoch, plan) in history.plans.iter().skip(1) {
-            replans.push(Replan { time: history.steps.stated_start(*epoch), why: plan.why.clone() });
+            let why = plan.replanning.as_ref().map(|replanning| replanning.why.clone());
+            replans.push(Replan { time: history.steps.stated_start(*epoch), why });
         }
+        let mut faults = faults::of(history);
+        let lost_reward = add_lost_rewards(&mut faults, &history.jobs);
+        let planned_end = history.plans.keys().next().and_then(|&first| history.planned_end(first));
+        let is_other_work = history.has_arrivals
+            || history.jobs.iter().any(|job| job.state == JobState::Undiscovered)
+            || lost_reward > 0.0;
         RunAccount {
             start,
             end,
-            planned_end: history.plans.keys().next().and_then(|&first| history.planned_end(first)),
+            planned_end,
+            comparable_end: planned_end.filter(|_| !is_other_work),
             makespan: history.makespan,
             robots,
             jobs: history.jobs.clone(),
-            faults: faults::of(history),
+            faults,
+            lost_reward,
             replans,
         }
+    }
+
+    /// How many jobs its faults have passed to other robots.
+    pub fn reassigned_jobs(&self) -> usize {
+        let handovers = self.faults.iter().flat_map(|fault| &fault.handovers);
+        BTreeSet::from_iter(handovers.filter(|it| !it.to.is_empty()).map(|it| &it.job)).len()
+    }
+
+    /// The team's first reaction to the injected faults, which began `onset` microseconds after the start of the run.
+    ///
+    /// Some show only in what follows from them: a bad link in a lost robot, or a change of the world in a reported error.
+    pub fn first_reaction(&self, history: &History, onset: u64) -> Option<Reaction> {
+        let reactions = Reactions::new(history);
+        let mut all = Vec::from_iter(reactions.to_error(onset, false));
+        for fault in &self.faults {
+            all.extend(fault.reaction.filter(|reaction| fault.fault.is_some() || reaction.noticed >= onset));
+        }
+        // The coordinator also reports every incident as an error, so its reports count only if there is none.
+        all.into_iter().min_by_key(|reaction| reaction.noticed).or_else(|| reactions.to_error(onset, true))
     }
 
     /// Gives its robots, jobs and texts the names that the user wrote.

@@ -52,6 +52,11 @@ impl Step {
         self.due.min(self.applied.end) - self.applied.start
     }
 
+    /// How long it takes if nothing suspends or aborts it.
+    pub fn full_duration(&self) -> f64 {
+        self.due - self.applied.start
+    }
+
     /// Its own robot and its partners.
     pub fn crew(&self) -> impl Iterator<Item = usize> {
         std::iter::once(self.id.robot).chain(self.partners.iter().copied())
@@ -192,11 +197,19 @@ impl Steps {
         index
     }
 
-    /// One for each step.
-    pub fn delays(&self, robots: &Names) -> Vec<Delay> {
+    /// One for each step. `is_return` says whether a robot's outage ends at a time.
+    pub(super) fn delays(&self, robots: &Names, is_return: impl Fn(f64) -> bool) -> Vec<Delay> {
         let mut previous: Vec<Option<usize>> = vec![None; robots.all().len()];
         let end = |index: usize| self.all[index].applied.end;
         let mut delays = Vec::with_capacity(self.all.len());
+        // An epoch that a fault, a return or an arrival has opened has not waited for the step that happened to end last.
+        let mut awaited = BTreeMap::new();
+        for (&number, epoch) in &self.epochs {
+            let is_awaited = |last: &usize| {
+                !epoch.is_stated || end(*last) >= epoch.start - SIMULTANEOUS && !is_return(epoch.start)
+            };
+            awaited.extend(epoch.before.filter(is_awaited).map(|last| (number, last)));
+        }
         for (index, step) in self.all.iter().enumerate() {
             let (own, start) = (previous[step.id.robot], step.applied.start);
             let epoch = self.epochs.get(&step.id.epoch).copied().unwrap_or_default();
@@ -204,7 +217,8 @@ impl Steps {
             let of_partners = step.partners.iter().filter_map(|&partner| previous[partner]);
             let earlier = |other: &usize| *other < index && end(*other) <= start + SIMULTANEOUS;
             // Of steps that end together the robot's own counts, which comes last.
-            let cause = epoch.before.into_iter().chain(gates).chain(of_partners).chain(own).filter(earlier);
+            let last = awaited.get(&step.id.epoch).copied();
+            let cause = last.into_iter().chain(gates).chain(of_partners).chain(own).filter(earlier);
             let cause = cause.max_by(|a, b| end(*a).total_cmp(&end(*b)));
             let waited = start - own.map_or(0.0, end).max(epoch.start);
             delays.push(Delay { cause, waited: if waited > SIMULTANEOUS { waited } else { 0.0 } });

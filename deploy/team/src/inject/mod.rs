@@ -19,4 +19,4 @@ pub mod stage;
 pub(crate) mod wake;
 
 pub use arrivals::Arrivals;
-pub use run_log::{RunLog, Times};
+pub use run_log::RunLog;

@@ -1,5 +1,7 @@
 //! The page and the text say what the account of a run says: of faults, crews, deadlines and running steps.
 
+mod faults;
+
 use std::time::Duration;
 
 use serde_json::{Value, json};

@@ -61,15 +61,26 @@ function strikeText(run, fault, { member, struck, noticed, ended }) {
 const handoverText = (run, { job, from, to }) =>
   [run.missions.total ? 'Mission ' : '', h('strong', {}, own(job)), ` went from ${list(from)} to ${to.length ? list(to) : 'no other robot'}.`];
 
-/** A run's makespan beside that of its first plan. The two are for the same work only if no job has come or gone. */
-function costText(run, fault) {
-  const { planned_end: first, makespan } = run.account;
-  const replanned = fault.replanned && `The team replanned: ${withoutChannels(fault.replanned)}.`;
-  if (first === null || makespan === null) return replanned;
-  const undone = run.jobs.filter(job => job.state === 'missed').length;
-  const differs = [undone > 0 && `${plural(undone, 'job')} missed`, run.arrivals.some(({ time }) => time > 0) && 'jobs that arrived later'].filter(Boolean);
-  const next = run.account.faults.length > 1 && fault.planned_end !== null && ` The plan after this fault was to end at ${run.duration(fault.planned_end)}.`;
-  return [replanned, next, ` Planned in ${run.duration(first)} at first; the run took ${run.duration(makespan)}`, differs.length ? `, with ${list(differs)}.` : '.'];
+/** What a fault has cost: the reward where jobs have one, and the time where that is for the same work. */
+const costText = (run, fault) =>
+  [fault.replanned && `The team replanned: ${withoutChannels(fault.replanned)}.`, ...rewardCost(run, fault), ...timeCost(run, fault)].filter(Boolean).join(' ');
+
+function rewardCost(run, { lost_reward: lost }) {
+  if (lost === null) return [];
+  const worth = state => run.jobs.reduce((sum, job) => sum + (!state || job.state === state ? job.reward ?? 0 : 0), 0);
+  const hidden = worth('undiscovered') > 0 ? `, and jobs worth ${number(worth('undiscovered'))} were never discovered` : '';
+  return [lost > 0 && `A reward of ${number(lost)} was lost with the jobs that left the plan.`,
+    `The run collected a reward of ${number(worth('done'))} of ${number(worth())}${hidden}.`];
+}
+
+function timeCost(run, { planned_end_before: before, planned_end: after, handovers }) {
+  const { planned_end: first, makespan, faults } = run.account;
+  const isOfRun = first !== null && makespan !== null;
+  // A plan that has lost jobs may well end earlier.
+  const isOfFault = (!isOfRun || faults.length > 1) && before !== null && after !== null && handovers.every(({ to }) => to.length);
+  const missed = run.jobs.filter(job => job.state === 'missed').length;
+  return [isOfFault && `The plan was to end at ${run.duration(before)} before this fault, and at ${run.duration(after)} after it.`,
+    isOfRun && `Planned in ${run.duration(first)} at first; the run took ${run.duration(makespan)}${missed ? `, with ${plural(missed, 'job')} missed` : ''}.`];
 }
 
 function strikeTable(run, fault) {

@@ -99,7 +99,7 @@ class MapView {
     this.stands = map.places.map(place => this.camera.project(place.stand || place.at));
     const paths = team.filter(robot => this.allPaths.checked || robot.name === this.chosen).map(robot =>
       s('path', { class: 'route', style: `--c:${robot.colour}`,
-        d: polyline(robot.track.flatMap(([, , place], i) => this.way(robot.track[i - 1]?.[2] ?? place, place))) }));
+        d: polyline(completedMoves(robot).flatMap(([, , place], i, moves) => this.way(moves[i - 1]?.[2] ?? place, place))) }));
     const restricted = this.restrictions.filter(({ ended }) => ended === null).flatMap(({ spots }) => spots);
     const floor = floorLayer(map, this.camera, restricted);
     this.floor.replaceChildren(...floor.elements, ...paths, ...floor.names);

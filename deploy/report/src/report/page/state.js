@@ -17,15 +17,18 @@ function lastUntil(items, time, key = item => item[0]) {
 
 const within = (time, [from, to]) => from <= time && (to === null || time < to);
 
-/** Between which places a robot is, and how far along. It gets no further while an outage makes it stand still. */
+/** Between which places a robot is, and how far along. It gets no further while an outage makes it stand still, and
+ * an aborted move covers only a share of its way. */
 function positionAt({ track, standstills }, time) {
   if (!track.length) return null;
   const index = Math.max(0, lastUntil(track, time));
-  const [start, end, to] = track[index];
+  const [start, end, to, share = 1] = track[index];
   if (!index || time >= end) return { from: to, to, part: 1 };
   const moving = until => standstills.reduce((sum, [from, to]) => sum - Math.max(0, Math.min(to ?? until, until) - Math.max(from, start)), until - start);
-  return { from: track[index - 1][2], to, part: moving(time) / (moving(end) || 1) };
+  return { from: track[index - 1][2], to, part: share * moving(time) / (moving(end) || 1) };
 }
+
+const completedMoves = ({ track }) => track.filter(([, , , share]) => share === undefined);
 
 const holderAt = (thing, time) => (thing.history[lastUntil(thing.history, time)] || [0, NOWHERE])[1];
 
