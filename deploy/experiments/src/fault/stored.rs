@@ -34,3 +34,11 @@ pub(super) fn shares_draws(campaign: &Path) -> bool {
     let results: Value = serde_json::from_slice(&text).unwrap_or_default();
     results.get("cases").is_some() && results[DRAWS_BY_TASK] != true
 }
+
+/// A notice for results whose `reassigned` counts sub-tasks, and whose `repeated` counts the moves outside a household.
+pub(super) fn older_scores(results: &Value) -> Option<String> {
+    let version = results["lamma"].as_str().filter(|it| it.starts_with("0.1.") || it.starts_with("0.2."))?;
+    Some(format!(
+        "lamma {version} counted `repeated` and `reassigned` differently, so do not compare them with new results"
+    ))
+}

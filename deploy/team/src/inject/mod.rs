@@ -8,6 +8,7 @@ pub mod disturbance;
 pub mod evidence;
 mod found_by;
 pub mod gaps;
+mod grip;
 pub mod model;
 pub(crate) mod noise;
 mod relocation;
@@ -18,4 +19,4 @@ pub mod stage;
 pub(crate) mod wake;
 
 pub use arrivals::Arrivals;
-pub use run_log::{RunLog, Times};
+pub use run_log::RunLog;

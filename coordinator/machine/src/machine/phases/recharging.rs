@@ -9,7 +9,6 @@ use lamma_planning::auction::{Planned, Request, Scope};
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::allocation::{AllocationRule, NoAllocation};
-use lamma_planning::plan::job_index::JobIndex;
 use lamma_planning::plan::team_plan::TeamPlan;
 use lamma_protocol::attempt::{FULL_BATTERY, LOW_BATTERY, begins_with};
 use lamma_protocol::message::{Act, EventKind};
@@ -77,14 +76,16 @@ impl Coordinator {
             Ok(planned) => TeamPlan { ends: Vec::new(), ..planned.plan },
             Err(
                 NoAllocation::Infeasible(why) | NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why),
-            ) => return self.give_up_recharging(&format!("no plan was found for that: {why}")),
+            ) => { let why = self.wording().explanation(&why); return self.give_up_recharging(&format!("no plan was found for that: {why}")); }
         };
         let text = self.need_to_recharge();
         if self.fleet.roster.available().len() > self.due_for_recharge().len() {
             self.deviate(DeviationCode::TeamWaited, format!("the other robots waited, since {text}"));
         }
         self.event(EventKind::Note, text);
-        self.write_team_plan(&plan, 0.0, &JobIndex::new(&self.config.team, &self.timing));
+        let index = self.job_index();
+        self.note_duties(&plan, None, &index);
+        self.write_team_plan(&plan, 0.0, &index);
         self.mission.plan_epoch = self.fleet.epoch;
         self.execute(plan);
     }
