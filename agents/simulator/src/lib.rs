@@ -53,7 +53,7 @@ mod wait_for;
 mod work;
 mod zones;
 
-pub use arbiter::edits::{EditError, Edited, apply_edits, slots};
+pub use arbiter::edits::{EditError, Edited, EditedWorld, apply_edits, slots};
 pub use arbiter::{Arbiter, ArbiterError};
 pub use arbiter::{LogEntry, after_open_steps};
 pub use config::Site;

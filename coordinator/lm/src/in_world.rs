@@ -163,6 +163,10 @@ impl<T: Transport> ChatModel<T> {
         if grammar.is_some_and(|grammar| grammar.restore_prohibitions(&mut meaning)) {
             self.stand_in = Some(StandIn::Restriction);
         }
+        if let Some(grammar) = grammar {
+            checked.doubts.extend(grammar.unseated().iter().cloned());
+            checked.doubts.extend(grammar.open_routes(&meaning));
+        }
         meaning.assumptions.extend(checked.assumptions());
         match checked.question(grammar.is_none()).filter(|_| !assume) {
             Some(question) => Interpretation::offering(question, [meaning].into_iter().chain(rival)),

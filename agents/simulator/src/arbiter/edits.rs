@@ -7,8 +7,9 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Decimal, GroundAtom, Init};
+use lamma_pddl::ast::{Decimal, GroundAtom, Init, TypedName};
 use lamma_planner::WorldState;
+use lamma_protocol::MonitorRecord;
 use lamma_protocol::message::{AddedRobot, ObjectChanges};
 use thiserror::Error;
 
@@ -81,11 +82,28 @@ pub struct Edited {
     pub added_robots: Vec<AddedRobot>,
 }
 
+/// The objects and the state of the edited world, in which a rule's prohibitions are stated anew.
+#[derive(Debug)]
+pub struct EditedWorld<'a> {
+    /// Those that are declared or added, and not removed.
+    pub objects: Vec<TypedName>,
+    /// The robots among them that the files do not declare.
+    pub added_robots: &'a [AddedRobot],
+    /// The team's state after the edits.
+    pub state: &'a WorldState,
+}
+
 /// Applies the difference between two initial states to the present one. `before` has replayed the journal in the world
-/// whose initial state was `initial`, and `after` is a new arbiter of the edited one.
+/// whose initial state was `initial`, and `after` is a new arbiter of the edited one. `restate` brings the rules up to date
+/// with the edited actions, or says why it cannot.
 ///
 /// Applying the same edits to the result changes nothing, so a crash while the files are replaced does no harm.
-pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -> Result<Edited, EditError> {
+pub fn apply_edits(
+    before: &Arbiter,
+    initial: &WorldState,
+    mut after: Arbiter,
+    restate: impl FnOnce(&mut [MonitorRecord], EditedWorld<'_>) -> Result<(), String>,
+) -> Result<Edited, EditError> {
     let (Some(old), Some(new)) = (&before.declared, &after.declared) else {
         return Err(EditError::of("this team's world cannot be edited"));
     };
@@ -94,6 +112,7 @@ pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -
         let objects = declared.living(changes).into_iter().chain(declared.domain.constants.clone());
         objects.map(|object| object.name).collect()
     };
+    let objects = new.living(&changes);
     let (known, living) = (names(old, &before.objects), names(new, &changes));
     for act in before.open.iter().map(|open| ground_act(&open.begun.request.act)) {
         if let Some(gone) = act.args.iter().find(|name| !living.contains(name)) {
@@ -164,7 +183,10 @@ pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -
         settle_variables(after.variables(), &before.state, &mut state)?;
     }
     let added_robots = changes.robots.clone();
-    let record = after.continue_from(before, &state, changes).map_err(EditError::of)?;
+    let mut monitors = after.carried_records(before);
+    restate(&mut monitors, EditedWorld { objects, added_robots: &added_robots, state: &state })
+        .map_err(EditError::of)?;
+    let record = after.continue_from(before, &state, changes, monitors).map_err(EditError::of)?;
     Ok(Edited { before: before.snapshot().map_err(EditError::of)?, record, added_robots })
 }
 

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use lamma_pddl::ast::{Domain, Term, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Constraint, Formula, Name, Objects, Phase, parse_condition, parse_constraint, terms};
-use lamma_planner::interpreter::{ActError, Change, InterpretError, WorldState};
+use lamma_planner::interpreter::{Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
-use lamma_planner::{Breach, GroundAct, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+use lamma_planner::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
 use lamma_protocol::message::{Act, Request};
 use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
@@ -446,9 +446,6 @@ impl Arbiter {
             let misfit = |why: String| {
                 format!("the rule {id} is not valid in this world ({why}): remove the rule first")
             };
-            if let Some(stale) = prohibitions.iter().find(|prohibition| !self.has_action_of(prohibition)) {
-                return Err(misfit(format!("it forbids `{}`, which matches no action", stale.action)));
-            }
             let monitor = match constraint.as_deref().map(parse_constraint) {
                 None => problem.clone(),
                 Some(Err(report)) => return Err(misfit(report.to_string())),
@@ -474,14 +471,5 @@ impl Arbiter {
         }
         self.watch_anew();
         Ok(())
-    }
-
-    /// Whether the action that a prohibition names exists, with a parameter for each of its arguments.
-    fn has_action_of(&self, prohibition: &Prohibition) -> bool {
-        match self.interpreter.instantiate(&GroundAct::new(prohibition.action.as_str(), [""; 0])) {
-            Err(ActError::UnknownAction { .. }) => false,
-            Err(ActError::WrongArity { expected, .. }) => prohibition.args.len() <= expected,
-            _ => true,
-        }
     }
 }

@@ -119,6 +119,7 @@ impl Arbiter {
         before: &Arbiter,
         state: &WorldState,
         objects: ObjectChanges,
+        monitors: Vec<MonitorRecord>,
     ) -> Result<String, String> {
         let table = FactTable::of(state);
         let mut whole = before.whole();
@@ -131,7 +132,7 @@ impl Arbiter {
         whole.words = table.words().to_vec();
         whole.values = bits_of(state);
         whole.objects = objects;
-        whole.monitors = Some(self.carried_records(before));
+        whole.monitors = Some(monitors);
         whole.hidden = whole.hidden.map(|stored| stored.with_truth(state, &before.belief.hidden));
         self.restore(whole)?;
         if self.hides() {

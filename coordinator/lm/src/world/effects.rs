@@ -151,17 +151,33 @@ pub fn mentions(condition: &Condition, object: &Name) -> bool {
     literals(condition).iter().any(|(atom, _)| atom.args.contains(&Term::Constant(object.clone())))
 }
 
-/// Whether some action has this effect and no precondition on its objects that can never hold. It guides a choice
-/// and proves nothing.
-pub fn is_feasible(
-    vocabulary: &Vocabulary,
-    facts: &BTreeSet<GroundAtom>,
-    (atom, value): Literal<'_>,
-    robot: Option<&Name>,
-) -> bool {
-    let domain = &vocabulary.domain;
-    let achieves = |action: &Action, effect: &Atom, seat: usize| {
-        let bound = effect.args.iter().zip(&atom.args).filter_map(|pair| match pair {
+/// An action with its effect that may be a wanted atom.
+pub struct Achiever<'a> {
+    pub action: &'a Action,
+    effect: &'a Atom,
+    wanted: &'a Atom,
+}
+
+/// The actions that have an effect of the literal's predicate and value.
+pub fn achievers<'a>(domain: &'a Domain, (wanted, value): Literal<'a>) -> impl Iterator<Item = Achiever<'a>> {
+    domain.actions.iter().flat_map(move |action| {
+        let all = effects(&action.effect).into_iter();
+        let own = all.filter(move |(effect, set)| *set == value && effect.predicate == wanted.predicate);
+        own.map(move |(effect, _)| Achiever { action, effect, wanted })
+    })
+}
+
+impl Achiever<'_> {
+    /// Whether it has no precondition on its objects that can never hold, with the robot as the parameter `seat`.
+    pub fn is_feasible(
+        &self,
+        vocabulary: &Vocabulary,
+        facts: &BTreeSet<GroundAtom>,
+        seat: usize,
+        robot: Option<&Name>,
+    ) -> bool {
+        let (Achiever { action, effect, wanted }, domain) = (self, &vocabulary.domain);
+        let bound = effect.args.iter().zip(&wanted.args).filter_map(|pair| match pair {
             (Term::Variable(variable), Term::Constant(object)) => Some((variable, object)),
             _ => None,
         });
@@ -181,16 +197,20 @@ pub fn is_feasible(
         };
         literals(&precondition).into_iter().all(can_hold)
             && robot.is_none_or(|robot| seat > 0 || vocabulary.can(robot, &action.name))
-    };
-    domain.actions.iter().any(|action| {
-        let mut all = effects(&action.effect).into_iter();
-        all.any(|(effect, set)| {
-            set == value
-                && effect.predicate == atom.predicate
-                && (achieves(action, effect, 0)
-                    || robot.is_some()
-                        && vocabulary.seats(action).into_iter().any(|at| achieves(action, effect, at)))
-        })
+    }
+}
+
+/// Whether some action has this effect and no precondition on its objects that can never hold. It guides a choice
+/// and proves nothing.
+pub fn is_feasible(
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+    literal: Literal<'_>,
+    robot: Option<&Name>,
+) -> bool {
+    achievers(&vocabulary.domain, literal).any(|achiever| {
+        let fits = |seat: usize| achiever.is_feasible(vocabulary, facts, seat, robot);
+        fits(0) || robot.is_some() && vocabulary.seats(achiever.action).into_iter().any(fits)
     })
 }
 

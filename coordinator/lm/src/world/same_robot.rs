@@ -218,7 +218,7 @@ impl Robots<'_> {
     }
 
     /// The robots that have the move which a clause's verb names. `None` if that is all of them, or none.
-    fn selected_by_verb(&self, clause: &str) -> Option<BTreeSet<Name>> {
+    pub(super) fn selected_by_verb(&self, clause: &str) -> Option<BTreeSet<Name>> {
         let vocabulary = self.vocabulary;
         let verb = words(clause).into_iter().find(|word| !word.is(OPENERS))?;
         let is_named = |action: &&Action| {

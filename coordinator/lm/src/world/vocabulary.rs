@@ -17,7 +17,7 @@ use crate::LmError;
 #[derive(Clone, Debug)]
 pub struct Vocabulary {
     pub(crate) domain: Domain,
-    roles: Roles,
+    pub(super) roles: Roles,
     /// The domain's constants included.
     pub(super) objects: Objects,
     pub(crate) robots: BTreeSet<Name>,

@@ -288,6 +288,20 @@ fn a_plain_command_keeps_its_meaning_among_other_words() {
 }
 
 #[test]
+fn a_comparison_a_preposition_or_a_robot_that_leads_to_no_goal_is_asked_about() {
+    for (said, reason) in [
+        ("Slice the larger of the potato and the bread", "cannot be compared"),
+        ("Put the mug under the sink", "in or on another"),
+        ("Open the cabinet above the microwave", "no positions"),
+        ("Have both robot1 and robot2 slice the bread", "one robot would do that alone"),
+    ] {
+        let question = asked(said, "FloorPlan6").question;
+        assert!(question.contains(reason), "{said}: {question}");
+    }
+    understood("Rinse the mug under the tap");
+}
+
+#[test]
 fn a_landmark_is_no_goal_and_what_is_absent_is_not_replaced() {
     let Answer::Understood(placed) =
         read("put the cup in the sink nearest to the fridge", room("FloorPlan1"))

@@ -394,10 +394,10 @@ impl Lifter<'_> {
         })
     }
 
-    /// The types that act, the largest first. "Nobody" and "every robot" mean them, whatever they are called.
-    fn actor_types(&self) -> Vec<&Name> {
-        let actors = self.team.domain.actions.iter().filter_map(|action| action.params.first());
-        let distinct = BTreeSet::from_iter(actors.flat_map(|actor| &actor.types));
+    /// The types of the actions' parameters, the largest first. "Nobody" and "anything" mean them, whatever they are called.
+    fn parameter_types(&self) -> Vec<&Name> {
+        let params = self.team.domain.actions.iter().flat_map(|action| &action.params);
+        let distinct = BTreeSet::from_iter(params.flat_map(|param| &param.types));
         let mut types = Vec::from_iter(distinct);
         types.sort_by_key(|kind| Reverse(self.members(kind).len()));
         types
@@ -407,7 +407,7 @@ impl Lifter<'_> {
         let mut known = BTreeMap::from_iter(given.into_iter().map(|it| (it.key(), it)));
         // The keys of the invariants that no more general invariant has replaced.
         let mut left = BTreeSet::from_iter(known.keys().cloned());
-        for (number, kind) in self.types.iter().chain(self.actor_types()).enumerate() {
+        for (number, kind) in self.types.iter().chain(self.parameter_types()).enumerate() {
             let members = self.members(kind);
             let variable = Name::new(format!("x{number}"));
             let Some(first) = members.iter().find(|member| !self.named.contains(**member)) else { continue };

@@ -30,6 +30,8 @@ pub(crate) struct Guards {
     required: Vec<(Name, Condition)>,
     /// Those that give way if no plan keeps them.
     preferred: Vec<(Name, Condition)>,
+    /// Those of the preferred ones that seat every one of several named robots. Without them, one would be left out.
+    firm: Vec<(Name, Condition)>,
     /// The facts that say that an earliest time has come.
     releases: BTreeMap<Name, f64>,
     /// By sub-goal: the members that are named for its crew.
@@ -66,7 +68,7 @@ impl Guards {
 
     /// Those that never give way. `None` if there are no others.
     pub fn relaxed(&self) -> Option<Guards> {
-        let (required, releases) = (self.required.clone(), self.releases.clone());
+        let (required, releases) = ([&self.required[..], &self.firm].concat(), self.releases.clone());
         (!self.preferred.is_empty()).then_some(Guards { required, releases, ..Guards::default() })
     }
 
@@ -142,7 +144,7 @@ impl Guards {
         let is_named = |member: &usize| model.team.members[*member].is_one_of(&subgoal.meant_for);
         let named = Vec::from_iter(request.available.iter().copied().filter(is_named));
         let ([(atom, holds)], false) = (&literals(&subgoal.goal)[..], named.is_empty()) else { return };
-        let mut guards = Vec::new();
+        let (mut guards, mut seats_all) = (Vec::new(), named.len() > 1);
         for action in &model.team.domain.actions {
             for binding in achieving(action, atom, *holds) {
                 let mut seats = model.seats(action);
@@ -163,23 +165,37 @@ impl Guards {
                 let options = Vec::from_iter(seats.iter().map(|&seat| able(seat, &named)));
                 let mut matching = Matching::default();
                 matching.reset(seats.len(), model.team.members.len());
-                let known = guards.len();
-                for (at, &seat) in seats.iter().enumerate() {
-                    if matching.fill(at, &|at: usize| options[at].iter().copied()) {
-                        let robots = options[at].iter().map(|&it| equal(action, seat, model.name(it)));
-                        guards.push(guard(action, &binding, any(robots)));
-                    }
-                }
-                if guards.len() == known {
+                let robots_for = |at: usize| options[at].iter().copied();
+                let filled = Vec::from_iter((0..seats.len()).filter(|&at| matching.fill(at, &robots_for)));
+                if filled.is_empty() {
                     return;
+                }
+                seats_all &= filled.len() == named.len();
+                // Where one robot may take several seats, each named robot is given its own.
+                let is_pinned = seats_all && !has_distinct_parameters(action);
+                for at in filled {
+                    let own = matching.option(at).filter(|_| is_pinned);
+                    let robots = own.map_or(&options[at][..], |own| &options[at][own..=own]);
+                    let robots = robots.iter().map(|&it| equal(action, seats[at], model.name(it)));
+                    guards.push(guard(action, &binding, any(robots)));
                 }
             }
         }
         if !guards.is_empty() {
+            self.firm.extend(guards.iter().filter(|_| seats_all).cloned());
             self.preferred.extend(guards);
             self.crews.insert(index, named.into_iter().collect());
         }
     }
+}
+
+fn has_distinct_parameters(action: &Action) -> bool {
+    let is_equality = |it: &Condition| matches!(it, Condition::Equal(Term::Variable(_), Term::Variable(_)));
+    action
+        .precondition
+        .conjuncts()
+        .into_iter()
+        .any(|it| matches!(it, Condition::Not(inner) if is_equality(inner)))
 }
 
 /// A quick test by types, which spares most requests a model of their own.

@@ -1,7 +1,9 @@
 //! Instructions with constraints, from the sentence to the plan.
 
 mod common_sense;
+mod crews;
 mod descriptions;
+mod prohibitions;
 
 use serde_json::{Value, json};
 
@@ -26,6 +28,23 @@ fn goals(result: &Value) -> String {
         format!("{then}{}", subtask["goal"][0].as_str().unwrap())
     };
     subtasks.map(shown).collect::<Vec<_>>().join(" ")
+}
+
+/// A folder with the world `w` of a site file.
+fn site(name: &str, text: &str) -> Folder {
+    let folder = Folder::new(name);
+    generate(&folder, text);
+    folder
+}
+
+fn generate(folder: &Folder, site: &str) {
+    folder.file("site.toml", site);
+    let out = output(folder, &["new", "--world", "w", "--site", "site.toml"]);
+    assert!(out.status.success(), "{out:?}");
+}
+
+fn run(folder: &Folder, said: &str, more: &[&str]) -> (i32, Value) {
+    in_world(folder, "run", &[&[said, "--bus", "inproc", "--no-improve", "--no-record"], more].concat())
 }
 
 /// Each as `action robot arguments`.

@@ -198,7 +198,7 @@ impl Decomposer {
         if let Some((_, words)) = known.as_ref().filter(|(of_team, _)| Arc::ptr_eq(of_team, &team)) {
             return Ok(words.clone());
         }
-        let words = Arc::new(self.words_for(&team)?);
+        let words = Arc::new(words_for(self.user_world.as_ref(), &team)?);
         *known = Some((team, words.clone()));
         Ok(words)
     }
@@ -214,25 +214,26 @@ impl Decomposer {
         }
         Err(Failure::fault("timed out waiting for the team's list of objects"))
     }
+}
 
-    fn words_for(&self, team: &Team) -> Result<Vocabulary, Failure> {
-        let exists =
-            |name: &str| team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name);
-        let robots = team.members.iter().filter(|member| exists(member.name.as_str()));
-        let Some(mut world) = self.user_world.clone() else {
-            let robots: Vec<_> = robots.map(|robot| robot.name.clone()).collect();
-            return Ok(Vocabulary::new(&team.domain, &team.objects, &robots).at_start(Some(SPOKEN_UNIT)));
-        };
-        let removed = world.task.objects.iter().filter(|object| !exists(object.name.as_str()));
-        let removed: Vec<_> = removed.map(|object| object.name.clone()).collect();
-        world.settings.names.retain(|name, _| removed.iter().all(|gone| gone != name.as_str()));
-        world.task.objects.clone_from(&team.objects);
-        let agent = |robot: &Member| TeamAgent {
-            name: robot.name.clone(),
-            actions: robot.domain.actions.iter().map(|action| action.name.clone()).collect(),
-        };
-        world.task.agents = robots.map(agent).collect();
-        // A deadline counts from the mission's submission.
-        Ok(vocabulary(&world)?.at_start(time_unit(&world.settings).or(Some(SPOKEN_UNIT))))
-    }
+/// The words for a team's present objects and robots.
+pub(super) fn words_for(user_world: Option<&lamma_world::World>, team: &Team) -> Result<Vocabulary, Failure> {
+    let exists =
+        |name: &str| team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name);
+    let robots = team.members.iter().filter(|member| exists(member.name.as_str()));
+    let Some(mut world) = user_world.cloned() else {
+        let robots: Vec<_> = robots.map(|robot| robot.name.clone()).collect();
+        return Ok(Vocabulary::new(&team.domain, &team.objects, &robots).at_start(Some(SPOKEN_UNIT)));
+    };
+    let removed = world.task.objects.iter().filter(|object| !exists(object.name.as_str()));
+    let removed: Vec<_> = removed.map(|object| object.name.clone()).collect();
+    world.settings.names.retain(|name, _| removed.iter().all(|gone| gone != name.as_str()));
+    world.task.objects.clone_from(&team.objects);
+    let agent = |robot: &Member| TeamAgent {
+        name: robot.name.clone(),
+        actions: robot.domain.actions.iter().map(|action| action.name.clone()).collect(),
+    };
+    world.task.agents = robots.map(agent).collect();
+    // A deadline counts from the mission's submission.
+    Ok(vocabulary(&world)?.at_start(time_unit(&world.settings).or(Some(SPOKEN_UNIT))))
 }

@@ -14,6 +14,7 @@ use lamma_simulator::{Arbiter, EditError, apply_edits, slots};
 
 use super::folder::{TeamDir, replace_file, write_spec};
 use super::robots::write_roster;
+use super::rules::Restatement;
 use super::stored::is_usable;
 use crate::Transport;
 use crate::error::Failure;
@@ -123,7 +124,10 @@ pub(super) fn adopt_world(
     let mut robots: BTreeMap<u16, TeamAgent> = (0..).zip(task.agents.clone()).collect();
     let mut snapshot = None;
     if let Some((old, initial)) = old {
-        let edited = apply_edits(&old, &initial, arbiter(&reading_from(&spec, &staged), true)?);
+        let files_now = reading_from(&spec, &staged);
+        let restatement = Restatement::new(&*team_task(&before)?, &task, files_now.source.user_world()?);
+        let new = arbiter(&files_now, true)?;
+        let edited = apply_edits(&old, &initial, new, |rules, world| restatement.apply(rules, world));
         let edited = edited.map_err(|error| refusal(&error, &files, &contents, folder))?;
         for AddedRobot { agent, name, skills } in &edited.added_robots {
             robots.insert(

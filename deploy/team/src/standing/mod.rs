@@ -26,6 +26,7 @@ mod present;
 mod resume;
 mod robots;
 mod rotation;
+mod rules;
 mod server;
 mod stored;
 mod supervisor;

@@ -438,7 +438,9 @@ impl<'a> Run<'a> {
         let scenario = annex.scenario(&self.executors.truth.state);
         let unkept = |why: String| (Invariant::MissionKept, why);
         let initial = self.new_arbiter(self.scenario).map_err(unkept)?;
-        let Ok(edited) = apply_edits(before, initial.state(), self.new_arbiter(scenario).map_err(unkept)?)
+        // An annex brings no new action, so the rules stay as they are.
+        let Ok(edited) =
+            apply_edits(before, initial.state(), self.new_arbiter(scenario).map_err(unkept)?, |_, _| Ok(()))
         else {
             return Ok(());
         };

@@ -6,7 +6,7 @@
 //! `parsed` has the grammar read the text, or else its prohibitions, exceptions, descriptions, deadlines and reports.
 //! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
-//! compares the result with what the `tagger` says was requested, and `audit` and `amounts` with the words.
+//! compares the result with what the `tagger` says was requested, and `audit`, `amounts` and `relations` with the words.
 //! `drinks` and `stages` add what the network passes over. `subtasks` makes goals of it all, and `answer` acts or asks.
 //! `risk` tells which of the network's readings the user should confirm.
 //! The programs in `training/` make the weights. Everything is deterministic.
@@ -32,6 +32,7 @@ pub(crate) mod nouns;
 pub(crate) mod parsed;
 mod pipeline;
 pub(crate) mod reading;
+mod relations;
 mod risk;
 pub(crate) mod robots;
 pub(crate) mod room;
@@ -187,7 +188,13 @@ impl Offline {
         let constraints = Constraints::of(&without_caveats);
         let (mut reading, names) = self.reading(&constraints, request, &room);
         if !reading.hint && reading.gaps.is_empty() {
-            reading.gaps = amounts::unkept(&reading.wishes, &constraints.rest.text, &room);
+            let (wishes, rest) = (&reading.wishes, &constraints.rest.text);
+            let mut gaps = amounts::unkept(wishes, rest, &room);
+            gaps.extend(relations::unshared(wishes, rest, &room));
+            if !reading.parsed && !reading.defined {
+                gaps.extend(relations::unkept(wishes, rest, &room));
+            }
+            reading.gaps = gaps;
         }
         caveats.report(&mut reading);
         let (asked, _) = self.lexicon.reworded(&constraints.rest.text, &room);

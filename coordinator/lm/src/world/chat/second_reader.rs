@@ -4,10 +4,9 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{Condition, Term};
-use lamma_pddl::{Name, not};
+use lamma_pddl::{Name, not, terms};
 
 use super::coverage::texts_in_force;
-use crate::Note;
 use crate::prompting::checks::Check;
 use crate::prompting::profile::Profile;
 use crate::reading::assumption::Assumption;
@@ -19,7 +18,9 @@ use crate::world::extent::Extent;
 use crate::world::forbidden::against_effects;
 use crate::world::same_robot::{Follows, Robots};
 use crate::world::sequence::{order_by_object, waits_for};
+use crate::world::words::words;
 use crate::world::{Forbidden, Meaning, Step, Vocabulary, WorldRequest};
+use crate::{Heard, Note, read};
 
 /// A choice among more cases is compared as it is written.
 const MOST_CASES: usize = 1000;
@@ -27,9 +28,12 @@ const MOST_CASES: usize = 1000;
 /// A prohibition is looked for in up to so many clauses in a row: "r1, avoid bays 2, 3 and 5".
 const LONGEST_PROHIBITION: usize = 4;
 
+/// After these, a place lies on the way.
+const ROUTES: &str = "through thru via across past along near around";
+
 pub struct SecondReader<'a> {
     request: &'a WorldRequest<'a>,
-    reading: OnceCell<Option<Meaning>>,
+    heard: OnceCell<Option<Heard>>,
 }
 
 fn has(meaning: &Meaning, kind: Assumption) -> bool {
@@ -91,17 +95,26 @@ fn is_variant(goal: &Condition, wanted: &Condition, fixed: &BTreeSet<Name>) -> b
 
 impl<'a> SecondReader<'a> {
     pub fn new(request: &'a WorldRequest<'a>) -> Self {
-        SecondReader { request, reading: OnceCell::new() }
+        SecondReader { request, heard: OnceCell::new() }
+    }
+
+    fn heard(&self) -> Option<&Heard> {
+        let hear = || {
+            let [instruction] = texts_in_force(self.request)[..] else { return None };
+            Some(read(&WorldRequest { instruction, assume: false, ..*self.request }))
+        };
+        self.heard.get_or_init(hear).as_ref()
     }
 
     /// The grammar's reading, unless it asks, guesses or leaves something out.
     pub fn sure(&self) -> Option<&Meaning> {
-        let read = || {
-            let [text] = texts_in_force(self.request)[..] else { return None };
-            understood(self.request, text)
-                .filter(|it| !has(it, Assumption::LeftOut) && !has(it, Assumption::Guessed))
-        };
-        self.reading.get_or_init(read).as_ref()
+        let Heard::Sure(meaning) = self.heard()? else { return None };
+        Some(meaning).filter(|it| !has(it, Assumption::LeftOut) && !has(it, Assumption::Guessed))
+    }
+
+    /// Why fewer robots would work than the instruction wants, whatever the model answers.
+    pub fn unseated(&self) -> &[String] {
+        if let Some(Heard::Unsure(question)) = self.heard() { &question.unseated } else { &[] }
     }
 
     /// Whether the grammar accounts for every word, and reads the same mission. Then nothing is objected.
@@ -189,6 +202,29 @@ impl<'a> SecondReader<'a> {
             }
         }
         all
+    }
+
+    /// A doubt for each place that the instruction forbids passing, where the meaning restricts only what is done there. No
+    /// command of a model can keep a load from being carried through a place.
+    pub fn open_routes(&self, meaning: &Meaning) -> Vec<String> {
+        let WorldRequest { vocabulary, facts, .. } = *self.request;
+        let ([text], None) = (&texts_in_force(self.request)[..], self.sure()) else { return Vec::new() };
+        let named = |words: &str| vocabulary.objects_named(facts, words);
+        let mut doubts = Vec::new();
+        for negation in negations::find(text, &named) {
+            let said = &text[negation.bytes];
+            let Some(route) = words(said).into_iter().find(|word| word.is(ROUTES)) else { continue };
+            for place in named(&said[route.span.end..]) {
+                let bans = meaning.forbidden.iter().filter(|ban| ban.args.contains(&Some(place.clone())));
+                let (moves, work): (Vec<_>, Vec<_>) = bans.partition(|ban| vocabulary.is_move(&ban.action));
+                let place = Term::Constant(place);
+                let is_watched = meaning.invariants.iter().flat_map(terms).any(|term| *term == place);
+                if moves.is_empty() && !work.is_empty() && !is_watched {
+                    doubts.push(format!("the answer forbids only work at {place}, and not \"{said}\""));
+                }
+            }
+        }
+        doubts
     }
 
     /// The ways to meet a goal that leaves a choice.

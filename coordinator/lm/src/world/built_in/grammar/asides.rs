@@ -178,6 +178,10 @@ impl Walk<'_> {
             self.mission.crew = open.is_empty().then(|| crew.objects.clone());
             open.into_iter().for_each(|clause| clause.assign(&crew.objects));
         }
+        if part.label != "addressed" && !is_only {
+            let has_work = self.mission.clauses[from..].iter().any(Clause::is_work);
+            self.enlist(&crew, &[], from..if has_work { self.mission.clauses.len() } else { usize::MAX });
+        }
         self.restrict(part, Effects { idle, referents: vec![crew], ..Effects::default() });
         Ok(())
     }

@@ -275,8 +275,14 @@ impl<'a> Walk<'a> {
         if clause.is_work() {
             self.place(&mut clause);
         }
+        let agent = clause.effects.act.as_ref().and_then(|act| act.agent.as_ref());
+        let agent = agent.or(self.mission.scope.agent.as_ref()).filter(|_| clause.is_work()).cloned();
+        let (marks, at) = (clause.marks.clone(), self.mission.clauses.len());
         self.remember(&clause);
         self.mission.clauses.push(clause);
+        if let Some(agent) = agent.filter(|_| !reading.has("crew")) {
+            self.enlist(&agent, &marks, at..at + 1);
+        }
         if let Some(crew) = reading.get("crew") {
             self.distribute(self.start, &self.world.crew(self.world.group(crew, &self.mission.scope)?)?)?;
         } else if let Some(crew) = self
@@ -613,6 +619,7 @@ impl<'a> Walk<'a> {
                 before.take_if(|_| truth.is_some()).filter(|(is_yes, _)| Some(*is_yes) != truth)
             {
                 self.mission.crew = before.crew;
+                self.mission.crews = before.crews;
                 self.mission.deadline = before.deadline;
                 self.mission.earliest = before.earliest;
                 self.mission.clauses.splice(..before.clauses.len(), before.clauses);

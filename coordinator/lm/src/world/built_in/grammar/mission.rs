@@ -85,6 +85,8 @@ pub struct Mission {
     /// Likewise, the time before which they do not begin.
     pub earliest: Option<f64>,
     pub crew: Option<Vec<Name>>,
+    /// The groups of robots of which each is to take part.
+    pub crews: Vec<super::crews::Crew>,
     /// Phrases that have to be taken up by a clause.
     pub topics: Vec<(String, Vec<Name>)>,
     pub remarks: Vec<Remark>,
@@ -127,7 +129,10 @@ impl Clause {
     }
 
     pub(crate) fn restricts(&self) -> bool {
-        !self.effects.forbidden.is_empty() || !self.effects.idle.is_empty()
+        let Effects { forbidden, idle, invariants, .. } = &*self.effects;
+        let is_about_facts =
+            |it: &Condition| it.leaves().iter().all(|leaf| matches!(leaf, Condition::Atom(_)));
+        !forbidden.is_empty() || !idle.is_empty() || invariants.iter().any(is_about_facts)
     }
 
     /// Whether it only forbids something, or keeps it so.
@@ -480,6 +485,11 @@ impl Mission {
         let mut banned =
             BTreeSet::from_iter(draft.meaning.forbidden.iter().flat_map(|it| it.args.iter().flatten()));
         banned.extend(live().flat_map(|clause| &clause.effects.idle));
+        for term in live().filter(|it| it.restricts()).flat_map(|it| &it.effects.invariants).flat_map(terms) {
+            if let Term::Constant(object) = term {
+                banned.insert(object);
+            }
+        }
         let found = self
             .clauses
             .iter()

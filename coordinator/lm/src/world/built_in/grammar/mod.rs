@@ -6,9 +6,9 @@
 //! | the words of the world | `world`, `names`, `frames`, `sorts`, `spelling`, `mentions` |
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `extension`, `outdated` |
-//! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `routes`, `prohibitions`, `lasting` |
+//! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `routes`, `prohibitions`, `loads`, `lasting` |
 //! | the table of jobs | `listed`, `selection` |
-//! | sentences to a mission | `discourse`, `asides`, `times`, `mission`, `choices`, `ambiguities`, `qualifiers`, `modifiers`, `extent` |
+//! | sentences to a mission | `discourse`, `asides`, `times`, `mission`, `choices`, `crews`, `ambiguities`, `qualifiers`, `modifiers`, `extent` |
 //! | the household, whose network reads the rest | `outline`, `islands`, `part`, `caveats` |
 //! | a mission to English | `generate`, `read_back`, `wording`, `samples` |
 //!
@@ -25,6 +25,7 @@ mod asides;
 pub(crate) mod caveats;
 mod chart;
 mod choices;
+mod crews;
 mod descriptions;
 mod discourse;
 mod extension;
@@ -37,6 +38,7 @@ mod islands;
 mod lasting;
 mod links;
 mod listed;
+mod loads;
 pub(crate) mod mentions;
 mod mission;
 pub(crate) mod modifiers;
@@ -110,6 +112,8 @@ pub struct Question {
     pub readings: Vec<Meaning>,
     /// The instruction reports, withdraws, delays, repeats or asks something, so no further guess at work should be offered.
     pub is_no_command: bool,
+    /// Why fewer robots would work than the instruction wants. No other reader's goals can say more.
+    pub unseated: Vec<String>,
 }
 
 /// One reading of a whole instruction.
@@ -123,6 +127,8 @@ struct Reading {
     arbitrary: BTreeSet<Name>,
     /// The words of the clauses that forbid something.
     prohibitions: BTreeSet<Rc<str>>,
+    /// See [`Question::unseated`]. They are among the doubts too.
+    unseated: Vec<String>,
 }
 
 /// The sentences of an instruction with their parses.
@@ -174,6 +180,8 @@ impl<'a> Parsed<'a> {
         let forbidding = mission.clauses.iter().filter(|it| it.restricts() && !it.is_work() && !it.is_void);
         let prohibitions = forbidding.map(|it| it.text.clone()).collect();
         mission.doubts.extend(ambiguities::doubts(&mission.clauses, self.world));
+        let unseated = mission.unseated(self.world);
+        mission.doubts.extend(unseated.iter().map(|text| Doubt { text: text.clone(), is_no_command: false }));
         let (clauses, is_unordered) = (mission.clauses.clone(), mission.is_unordered);
         let (mut draft, doubts) = mission.draft(self.world);
         if self.world.vocabulary.domain.types.is_empty() {
@@ -183,7 +191,7 @@ impl<'a> Parsed<'a> {
             self.world.assign_robots(&mut draft.meaning, &clauses, is_unordered);
         }
         let is_no_command = is_no_command || doubts.iter().any(|it| it.is_no_command);
-        Reading { draft, doubts, is_no_command, is_open, parts, arbitrary, prohibitions }
+        Reading { draft, doubts, is_no_command, is_open, parts, arbitrary, prohibitions, unseated }
     }
 
     /// The likeliest reading, with the assumption about what it passes over.
@@ -287,11 +295,11 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
             "The instruction is too complex to interpret at once. What should be done first?".into(),
         );
     }
-    let Reading { mut draft, doubts, is_no_command, .. } = parsed.likeliest();
+    let Reading { mut draft, doubts, is_no_command, unseated, .. } = parsed.likeliest();
     let has_gaps = !draft.gaps.is_empty();
     let shortfalls = extent::extend(request, &mut draft.meaning).gaps;
-    // If only repetitions or stays cannot be honoured, the trained proposer would merely offer other work.
-    let is_beyond_goals = !has_gaps && !shortfalls.is_empty();
+    // If only repetitions, stays or crews cannot be honoured, the trained proposer would merely offer other work.
+    let is_beyond_goals = !has_gaps && (!shortfalls.is_empty() || !unseated.is_empty());
     draft.gaps.extend(shortfalls);
     let doubts = doubts.into_iter().map(|doubt| doubt.text);
     // What may be no command at all is not assumed to be one.
@@ -332,6 +340,8 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
                 clarification,
                 readings: distinct,
                 is_no_command: is_no_command || is_beyond_goals,
+                // What is not understood may be further work for the crew.
+                unseated: if has_gaps { Vec::new() } else { unseated },
             })
         }
     }

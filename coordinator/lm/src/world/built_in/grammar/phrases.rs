@@ -63,6 +63,8 @@ impl World<'_> {
             "nearest",
             "identical",
             "listed",
+            "apiece",
+            "universal",
         ];
         group.marks.extend(marks.into_iter().filter(|mark| phrase.has(mark)));
         self.quantify(&mut group, phrase)?;

@@ -14,6 +14,7 @@ use crate::reading::assumption::Assumption;
 use crate::world::effects::{effects, literals};
 use crate::world::forbidden::{Forbidden, against_effects, for_robots};
 use crate::world::meaning::MOST_GOALS;
+use crate::world::same_robot::Robots;
 use crate::world::words::Word;
 
 pub fn contrary(condition: Condition) -> Condition {
@@ -26,7 +27,7 @@ pub fn contrary(condition: Condition) -> Condition {
     }
 }
 
-fn any_of(action: &Action) -> Forbidden {
+pub fn any_of(action: &Action) -> Forbidden {
     Forbidden::new(action.name.clone(), vec![None; action.params.len()])
 }
 
@@ -77,6 +78,13 @@ impl World<'_> {
             ..Group::of(definite(group).unwrap_or_default().to_vec())
         };
         let referents = act.arguments.iter().map(referent).chain(act.agent.clone()).collect();
+        if let Some(found) = self.jointly(&act, scope)? {
+            return Ok(Effects { referents, ..found });
+        }
+        if act.is_negated && act.agent.as_ref().is_some_and(|it| matches!(it.count, Count::Some(2..))) {
+            return Err("a count cannot be forbidden".into());
+        }
+        let doubt = self.unkept_preposition(&act)?;
         let samples = self.take_samples(&mut act)?;
         let mut robots = act.agent.as_ref().map(|agent| agent.objects.clone()).unwrap_or_default();
         if robots.len() >= self.vocabulary.robots.len()
@@ -84,7 +92,7 @@ impl World<'_> {
         {
             robots.clear();
         }
-        let found = if act.has("confined") {
+        let mut found = if act.has("confined") {
             self.confined(act, &robots, scope)
         } else if !act.is_negated {
             self.kept(&act, scope)
@@ -98,13 +106,64 @@ impl World<'_> {
             Ok(absence)
         } else if let Some(ways) = self.ways(&act, &robots)? {
             Ok(ways)
+        } else if let Some(handling) = self.handling(&act, &robots)? {
+            Ok(handling)
         } else {
-            act.arguments.iter_mut().filter(|it| it.role == "via").for_each(|it| it.role = "in");
+            self.follow_route(&mut act);
             self.by_effect(&act, &robots, scope).or_else(|why| {
                 self.unmoved(&act, &robots).or_else(|_| self.by_action(&act, &robots)).map_err(|_| why)
             })
         }?;
+        found.doubts.extend(doubt);
         Ok(Effects { referents, ..self.generalised(found, &samples)? })
+    }
+
+    /// The doubt about a preposition that says less or more than being at a place, or else the reason to refuse it.
+    fn unkept_preposition(&self, act: &Act) -> Result<Option<String>, Unread> {
+        if self.vocabulary.is_household() {
+            return Ok(None);
+        }
+        if act.has("along") && !act.is_settling() {
+            return Err("things cannot be kept from travelling together".into());
+        }
+        Ok(act
+            .has("roughly")
+            .then(|| "only the place itself can be forbidden, and nothing around it".to_owned()))
+    }
+
+    /// Reads the place of "through the hall" as one that the robot, or its load, must not get to.
+    fn follow_route(&self, act: &mut Act) {
+        if !act.only_moves() {
+            return;
+        }
+        // "Don't go through the hall with keg 1"
+        if act.arguments.len() == 2
+            && act.arguments.iter().all(|it| it.role != "arg")
+            && let Some(group) = act.take("with")
+        {
+            act.arguments.insert(0, Argument { role: "arg", group });
+        }
+        let has_load = act.arguments.iter().any(|it| it.role == "arg" && !self.is_robots(&it.group));
+        if act.is_settling() && has_load {
+            return;
+        }
+        for argument in act.arguments.iter_mut().filter(|it| it.role == "via") {
+            argument.role = if has_load { "to" } else { "in" };
+            act.marks.push("through");
+        }
+    }
+
+    /// The doubt about keeping robots out of a place, where the words forbid only some ways of being there.
+    fn forbids_more(&self, act: &Act, robots: &[Name]) -> Option<String> {
+        if act.is_settling() {
+            return Some("passing through would be forbidden too".to_owned());
+        }
+        let verb = &act.words.first()?.text;
+        let able = Robots { vocabulary: self.vocabulary, facts: self.facts }.selected_by_verb(verb)?;
+        let binds_others = robots.is_empty() || robots.iter().any(|robot| !able.contains(robot));
+        binds_others.then(|| {
+            format!("it would also bind robots that cannot {verb}: name the robots, or say \"enter\"")
+        })
     }
 
     /// "Keep gate A closed", "r1's charge must stay above 20".
@@ -162,6 +221,7 @@ impl World<'_> {
             && act.words.iter().any(Word::is_past_participle);
         let is_about_the_end = self.vocabulary.is_household() && (is_state || act.has("keep")) && !is_passive;
         let mut found = self.reached(&plain, scope, true)?;
+        let mut is_about_travel = false;
         for goal in std::mem::take(&mut found.goals) {
             let ended = contrary(goal.condition.clone());
             let is_number = matches!(goal.condition.leaves()[..], [Condition::Compare(..), ..]);
@@ -172,7 +232,8 @@ impl World<'_> {
             if is_about_the_end && self.moved(&goal.condition).is_none() {
                 found.unwanted.push(goal.condition.clone());
                 found.goals.push(Goal { condition: ended, robots: Vec::new(), ..goal });
-            } else if self.holds(&goal.condition) && can_end && (is_state || is_number) {
+            } else if self.holds(&goal.condition) && can_end && (is_state && !act.has("through") || is_number)
+            {
                 found.goals.push(Goal { condition: ended, robots: Vec::new(), ..goal });
             } else if is_number {
                 found.invariants.push(ended);
@@ -181,18 +242,33 @@ impl World<'_> {
                 // What no action brings about is as it should be.
                 let stays_so = is_state && can_end && bans.is_empty();
                 found.goals.extend(stays_so.then(|| Goal { condition: ended, ..goal.clone() }));
-                found.forbidden.extend(bans);
+                let own = match self.load_at(&goal.condition) {
+                    Some(load) => self.against_load(act, load, robots, bans)?,
+                    None => Effects { forbidden: bans, ..Effects::default() },
+                };
+                is_about_travel |= literals(&goal.condition).iter().any(|(atom, set)| {
+                    *set && self.vocabulary.is_position(&atom.predicate)
+                        && self.load_at(&goal.condition).is_none()
+                });
+                found.forbidden.extend(own.forbidden);
+                found.invariants.extend(own.invariants);
+                found.doubts.extend(own.doubts);
                 found.unwanted.extend(robots.is_empty().then_some(goal.condition));
             }
         }
         if found.forbidden.is_empty() && found.invariants.is_empty() && found.goals.is_empty() {
             return Err("no action has that effect".into());
         }
-        // Whoever must not stop or park at a place may still pass through it.
+        if is_about_travel && !self.vocabulary.is_household() {
+            let named = Vec::from_iter(found.forbidden.iter().filter_map(|it| it.args.first()?.clone()));
+            found.doubts.extend(self.forbids_more(&plain, &named));
+        }
+        // "Walk" and "push" mean only some of the ways to get somewhere.
         let is_particular = |word: &&Word| {
             (word.is_a("move") || word.is_a("halt"))
                 && !["enter", "transport", "light"].iter().any(|class| word.is_a(class))
                 && !self.is_own_verb(word)
+                && (!word.is_a("setting") || self.vocabulary.is_household())
         };
         if found.goals.is_empty() && !found.forbidden.is_empty() {
             found.notes.extend(plain.words.iter().find(is_particular).map(any_move));
@@ -388,7 +464,9 @@ impl World<'_> {
             for argument in &act.arguments {
                 let with = |pattern: &Forbidden, object: &Name| {
                     let fits = |at: &usize| {
-                        pattern.args[*at].is_none() && self.vocabulary.fits(object, &action.params[*at])
+                        pattern.args[*at].is_none()
+                            && self.vocabulary.fits(object, &action.params[*at])
+                            && self.may_play(argument.role, action, *at)
                     };
                     let mut pattern = pattern.clone();
                     pattern.args[only((0..action.params.len()).filter(fits))?] = Some(object.clone());
@@ -407,6 +485,19 @@ impl World<'_> {
             );
         }
         if found.forbidden.is_empty() { Err("no action has that name".into()) } else { Ok(found) }
+    }
+
+    /// Whether a phrase in a role can mean a parameter. "Near the hall" and "for the hall" do not say where a step is taken.
+    fn may_play(&self, role: &str, action: &Action, at: usize) -> bool {
+        let handling = self.vocabulary.roles.handling(&action.name).unwrap_or_default();
+        match role {
+            "near" | "between" | "is" => false,
+            "via" => self.vocabulary.is_move(&action.name),
+            _ if !self.standing_places(action).contains(&at) => true,
+            "from" => handling.dropped == 0,
+            "to" => handling.picked == 0,
+            _ => ["arg", "in"].contains(&role),
+        }
     }
 
     /// An action with its arguments, `*` for any.

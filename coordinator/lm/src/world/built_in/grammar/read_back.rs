@@ -40,7 +40,10 @@ pub fn read_back(mission: &Meaning, vocabulary: &Vocabulary, facts: &BTreeSet<Gr
     let mut sentences = world.steps_in_words(&mission.steps);
     sentences.extend(mission.extent.in_words());
     sentences.extend(world.prohibitions_in_words(&mission.forbidden));
-    sentences.extend(mission.invariants.iter().map(|invariant| world.invariant_in_words(invariant)));
+    for (at, invariant) in mission.invariants.iter().enumerate() {
+        let trees = if at < MOST_WORDED { world.presence_trees(invariant) } else { Vec::new() };
+        sentences.push(world.invariant_in_words(invariant, &trees));
+    }
     let finished = |sentence: String| {
         // A name keeps its own case.
         let is_name = world.names.own.beginning(&words(&sentence)).any(|(_, cost, _)| cost == 0);
@@ -172,6 +175,7 @@ impl World<'_> {
         let robots = match &step.robots[..] {
             [robot] => (!moves_itself).then(|| self.name("by", robot)),
             [] => None,
+            crew if self.takes_all(&step.goal, crew) => Some(branch("by", members)),
             _ => Some(branch("by", members.chain([Node::mark("some")]))),
         };
         let earliest = step.earliest.map(|time| {
@@ -376,7 +380,30 @@ impl World<'_> {
             .collect()
     }
 
-    fn invariant_in_words(&self, invariant: &Condition) -> String {
+    /// The trees that may keep a load, or a pair, out of a place.
+    fn presence_trees(&self, invariant: &Condition) -> Vec<Tree> {
+        let named = Vec::from_iter(lamma_pddl::terms(invariant).cloned());
+        let (mut objects, mut seen) = (constants(&named), BTreeSet::new());
+        objects.retain(|object| seen.insert(*object));
+        objects.sort_by_key(|object| (self.is_place(object), !self.is_robot(object)));
+        let passage = |load, place| {
+            vec![Node::mark("not"), leaf("verb", "carry"), self.name("arg", load), self.name("via", place)]
+        };
+        match objects[..] {
+            [load, place] => vec![passage(load, place)],
+            [one, other, place] => {
+                let pair = branch("arg", [one, other].map(|it| self.name("member", it)));
+                let [not, both, state] = ["not", "apiece", "state"].map(Node::mark);
+                vec![
+                    [vec![self.name("agent", one)], passage(other, place)].concat(),
+                    vec![pair, not, both, self.name("in", place), state],
+                ]
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn invariant_in_words(&self, invariant: &Condition, trees: &[Tree]) -> String {
         let worded = amount_tree(invariant).and_then(|(objects, attribute, amount)| {
             let subject = objects.iter().take(1).map(|it| self.name("arg", it)).chain(attribute);
             clause(&Vec::from_iter([Node::mark("keep")].into_iter().chain(subject).chain([amount])))
@@ -385,7 +412,8 @@ impl World<'_> {
             self.sure(text).is_some_and(|it| it.steps.is_empty() && it.invariants == [invariant.clone()])
         };
         let exact = || clause(&[Node::mark("keep"), formula(invariant)]);
-        worded.filter(is_exact).or_else(exact).unwrap_or_else(|| invariant.to_string())
+        let mut wordings = worded.into_iter().chain(trees.iter().filter_map(|tree| clause(tree)));
+        wordings.find(is_exact).or_else(exact).unwrap_or_else(|| invariant.to_string())
     }
 }
 

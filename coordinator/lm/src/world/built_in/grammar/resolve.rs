@@ -36,13 +36,18 @@ impl World<'_> {
             {
                 let group = self.group(child, &scope)?;
                 act.cost += group.cost;
+                if child.has("paired") && act.has("not") {
+                    act.marks.push("jointly");
+                }
                 act.is_negated ^= group.has("none");
                 if !scope.is_trial && role == "agent" {
                     scope.to_mut().referents.push(group.clone());
                 }
                 self.add(&mut act, role, group)?;
             } else if child.children.is_empty() && child.word.is_none() {
-                act.marks.push(role);
+                // "Must not both be" forbids the pair, and "must both not be" each of them.
+                let is_joint = ["apiece", "universal"].contains(&role) && act.has("not");
+                act.marks.push(if is_joint { "jointly" } else { role });
             }
         }
         // "Recharge, but not in the yard" restricts the work, and contrasts no place with another.
