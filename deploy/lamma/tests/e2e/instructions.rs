@@ -74,6 +74,26 @@ fn check(example: &str, cases: &[(&str, &str, &[(&str, &str)])]) {
 }
 
 #[test]
+fn only_a_stand_in_is_offered_for_an_unknown_object() {
+    let folder = site(
+        "unknown-object",
+        r#"places = { pharmacy = [0, 0], room1 = [10, 0], room2 = [20, 0] }
+           kinds = { porter = { payload = 5 } }
+           robots = { p1 = { kind = "porter", at = "pharmacy" }, p2 = { kind = "porter", at = "pharmacy" } }
+           [jobs]
+           "carry meds1" = { from = "pharmacy", to = "room1" }
+           "carry sample1" = { from = "room2", to = "room1" }"#,
+    );
+    for (unknown, stand_ins) in [("meds2", &["meds1"][..]), ("bandages", &["meds1", "sample1"])] {
+        let (code, result) = solve(&folder, &format!("Carry {unknown} from pharmacy to room2"), &[]);
+        let related = Vec::from_iter(stand_ins.iter().map(|it| json!(format!("(item-at {it} room2)"))));
+        let readings = result["understood"]["readings"].as_array().into_iter().flatten();
+        let mut goals = readings.flat_map(|reading| reading["goal"].as_array().unwrap());
+        assert!(code == 12 && goals.all(|goal| related.contains(goal)), "{result}");
+    }
+}
+
+#[test]
 #[ignore = "long"]
 fn warehouse_sentences_are_read_or_asked_about() {
     let light = "(tote-at tote1 bay1) (tote-at tote2 bay1) (tote-at tote3 bay1)";

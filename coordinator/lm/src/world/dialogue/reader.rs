@@ -2,9 +2,10 @@
 
 use super::Interpretation;
 use super::answers::{completions, split};
+use crate::world::built_in::grammar::Question;
 use crate::world::built_in::proposer::{Proposal, propose};
 use crate::world::{Meaning, WorldRequest};
-use crate::{Clarification, Heard, read};
+use crate::{Heard, read};
 
 /// Reads an instruction, with the answers to questions about it.
 pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
@@ -34,23 +35,17 @@ pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
 fn interpret_alone(request: &WorldRequest<'_>) -> Interpretation {
     match read(request) {
         Heard::Sure(mission) => Interpretation::Understood(mission),
-        Heard::Unsure(question) => {
-            with_proposals(request, question.clarification, question.readings, question.is_no_command)
-        }
+        Heard::Unsure(question) => with_proposals(request, question),
     }
 }
 
 /// The grammar's question, in which its own readings and those of the trained model take turns.
-fn with_proposals(
-    request: &WorldRequest<'_>,
-    question: Clarification,
-    own: Vec<Meaning>,
-    is_no_command: bool,
-) -> Interpretation {
+fn with_proposals(request: &WorldRequest<'_>, question: Question) -> Interpretation {
+    let Question { clarification: question, readings: own, is_no_command, stand_ins, .. } = question;
     if is_no_command || request.vocabulary.is_for_rule {
         return Interpretation::offering(question, own);
     }
-    let mut proposals = propose(request, &|text| understood(request, text));
+    let mut proposals = propose(request, &|text| understood(request, text).filter(|it| stand_ins.admit(it)));
     if request.assume && proposals.first().is_some_and(Proposal::may_be_assumed) {
         return Interpretation::Understood(proposals.remove(0).meaning);
     }

@@ -19,10 +19,17 @@ use crate::world::words::Word;
 const LONGEST: usize = 400;
 /// Each try parses it again, so its parse must have taken little work too.
 const MOST_WORK: usize = super::chart::MOST_WORK / 4;
-const MOST_TERMS: usize = 12;
+pub const MOST_TERMS: usize = 12;
 const MOST_EXAMPLES: usize = 5;
 /// Objects that are tried for an example.
 const MOST_TRIED: usize = 8;
+
+impl Parsed<'_> {
+    /// Whether the instruction may be parsed again with other words.
+    pub(super) fn is_quick(&self) -> bool {
+        self.text.len() <= LONGEST && self.work <= MOST_WORK
+    }
+}
 
 impl World<'_> {
     /// The advice, and the readings that it rests on.
@@ -57,7 +64,7 @@ impl World<'_> {
     /// The nearest term is one with which the instruction would be understood, or else one that is spelt alike.
     fn lesson(&self, parsed: &Parsed<'_>, word: &Word) -> (String, Vec<Meaning>) {
         let text = parsed.text;
-        let is_quick = text.len() <= LONGEST && parsed.work <= MOST_WORK;
+        let is_quick = parsed.is_quick();
         let said = &word.text;
         let with = |term: &str| {
             let changed = format!("{}{term}{}", &text[..word.span.start], &text[word.span.end..]);

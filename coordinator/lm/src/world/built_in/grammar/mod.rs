@@ -10,6 +10,7 @@
 //! | the table of jobs | `listed`, `selection` |
 //! | sentences to a mission | `discourse`, `asides`, `times`, `mission`, `choices`, `crews`, `ambiguities`, `qualifiers`, `modifiers`, `extent` |
 //! | the household, whose network reads the rest | `outline`, `islands`, `part`, `caveats` |
+//! | what a question adds | `advice`, `stand_ins` |
 //! | a mission to English | `generate`, `read_back`, `wording`, `samples` |
 //!
 //! A sentence counts only if one reading accounts for all its words. Where readings tie, or the best one is in doubt,
@@ -61,6 +62,7 @@ mod senses;
 mod sentence;
 pub(crate) mod sorts;
 mod spelling;
+mod stand_ins;
 #[cfg(test)]
 mod tests;
 pub(crate) mod times;
@@ -114,6 +116,8 @@ pub struct Question {
     pub is_no_command: bool,
     /// Why fewer robots would work than the instruction wants. No other reader's goals can say more.
     pub unseated: Vec<String>,
+    /// What may be offered if an object is unknown.
+    pub(crate) stand_ins: stand_ins::StandIns,
 }
 
 /// One reading of a whole instruction.
@@ -309,11 +313,14 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     } else {
         draft.gaps.extend(doubts);
     }
-    let mut readings = Vec::new();
+    let (mut readings, mut stand_ins) = (Vec::new(), stand_ins::StandIns::default());
     let finished = draft.finish(&WorldRequest { assume, ..*request }, || {
         if has_gaps {
             let (advice, guesses) = world.advice(&parsed);
-            readings = if is_no_command { Vec::new() } else { guesses };
+            if !is_no_command {
+                stand_ins = world.stand_ins(&parsed);
+                readings.extend(guesses.into_iter().filter(|guess| stand_ins.admit(guess)));
+            }
             return advice;
         }
         readings.extend(
@@ -342,6 +349,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
                 is_no_command: is_no_command || is_beyond_goals,
                 // What is not understood may be further work for the crew.
                 unseated: if has_gaps { Vec::new() } else { unseated },
+                stand_ins,
             })
         }
     }

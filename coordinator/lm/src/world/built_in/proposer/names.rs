@@ -17,6 +17,8 @@ const DETERMINERS: &str = "the my this that some our your his her both of number
 const ORDINALS: [&str; 5] = ["first", "second", "third", "fourth", "fifth"];
 /// A worse match is no candidate.
 const LEAST_SCORE: f32 = 0.25;
+/// The least score of an object that has more than its number in common with a phrase.
+const SHARED_NOUN: f32 = 0.75;
 /// What a score of nought would cost.
 const COST: f32 = 4.0;
 const MOST_CANDIDATES: usize = 3;
@@ -229,7 +231,12 @@ impl<'a> Names<'a> {
             let of = |spelling| self.score(&said, &numbers, spelling, object, &around);
             let best = object.spellings.iter().map(of).fold(0.0, f32::max);
             let bonus = if related.contains(object.name) { 0.05 } else { 0.0 };
-            if object.kind & kinds == 0 { best * 0.65 } else { best + bonus * best }
+            match object.kind & kinds {
+                // Its number alone does not make a robot of "crate 2".
+                0 if !numbers.is_empty() && best < SHARED_NOUN => 0.0,
+                0 => best * 0.65,
+                _ => best + bonus * best,
+            }
         };
         let scored = self.objects.iter().map(|object| (object.name, score(object)));
         let mut found = Vec::from_iter(scored.filter(|(_, score)| *score >= LEAST_SCORE));
