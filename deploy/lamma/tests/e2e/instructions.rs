@@ -1,7 +1,9 @@
 //! Instructions with constraints, from the sentence to the plan.
 
 mod common_sense;
+mod crews;
 mod descriptions;
+mod prohibitions;
 
 use serde_json::{Value, json};
 
@@ -28,6 +30,23 @@ fn goals(result: &Value) -> String {
     subtasks.map(shown).collect::<Vec<_>>().join(" ")
 }
 
+/// A folder with the world `w` of a site file.
+fn site(name: &str, text: &str) -> Folder {
+    let folder = Folder::new(name);
+    generate(&folder, text);
+    folder
+}
+
+fn generate(folder: &Folder, site: &str) {
+    folder.file("site.toml", site);
+    let out = output(folder, &["new", "--world", "w", "--site", "site.toml"]);
+    assert!(out.status.success(), "{out:?}");
+}
+
+fn run(folder: &Folder, said: &str, more: &[&str]) -> (i32, Value) {
+    in_world(folder, "run", &[&[said, "--bus", "inproc", "--no-improve", "--no-record"], more].concat())
+}
+
 /// Each as `action robot arguments`.
 fn steps(result: &Value) -> Vec<String> {
     let shown = |step: &Value| {
@@ -51,6 +70,26 @@ fn check(example: &str, cases: &[(&str, &str, &[(&str, &str)])]) {
         let is_forbidden =
             |step: &String| never.iter().any(|(start, end)| step.starts_with(start) && step.ends_with(end));
         assert_eq!(steps(&result).into_iter().find(is_forbidden), None, "{said}");
+    }
+}
+
+#[test]
+fn only_a_stand_in_is_offered_for_an_unknown_object() {
+    let folder = site(
+        "unknown-object",
+        r#"places = { pharmacy = [0, 0], room1 = [10, 0], room2 = [20, 0] }
+           kinds = { porter = { payload = 5 } }
+           robots = { p1 = { kind = "porter", at = "pharmacy" }, p2 = { kind = "porter", at = "pharmacy" } }
+           [jobs]
+           "carry meds1" = { from = "pharmacy", to = "room1" }
+           "carry sample1" = { from = "room2", to = "room1" }"#,
+    );
+    for (unknown, stand_ins) in [("meds2", &["meds1"][..]), ("bandages", &["meds1", "sample1"])] {
+        let (code, result) = solve(&folder, &format!("Carry {unknown} from pharmacy to room2"), &[]);
+        let related = Vec::from_iter(stand_ins.iter().map(|it| json!(format!("(item-at {it} room2)"))));
+        let readings = result["understood"]["readings"].as_array().into_iter().flatten();
+        let mut goals = readings.flat_map(|reading| reading["goal"].as_array().unwrap());
+        assert!(code == 12 && goals.all(|goal| related.contains(goal)), "{result}");
     }
 }
 
