@@ -76,7 +76,10 @@ impl Coordinator {
             Ok(planned) => TeamPlan { ends: Vec::new(), ..planned.plan },
             Err(
                 NoAllocation::Infeasible(why) | NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why),
-            ) => { let why = self.wording().explanation(&why); return self.give_up_recharging(&format!("no plan was found for that: {why}")); }
+            ) => {
+                let why = self.wording().explanation(&why);
+                return self.give_up_recharging(&format!("no plan was found for that: {why}"));
+            }
         };
         let text = self.need_to_recharge();
         if self.fleet.roster.available().len() > self.due_for_recharge().len() {
