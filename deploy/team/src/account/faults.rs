@@ -10,6 +10,7 @@ use super::handovers::{self, Handover};
 use super::history::History;
 use super::incidents::{Cause, EQUIPMENT, FaultEvent, Incident};
 use super::reaction::{Reaction, Reactions};
+use super::steps::SIMULTANEOUS;
 use super::stored;
 use crate::fault::grammar::{Blow, Fault, Mishap, Weather};
 use crate::inject::disturbance::is_logged_as;
@@ -183,7 +184,10 @@ fn claim<'a>(unclaimed: &mut Vec<&'a Incident>, fault: &Fault, line: &Injected) 
             (Cause::Loss, Fault::Process(..) | Fault::Link(Some(_), Weather::Cut, ..)) => member == target,
             (Cause::Failure, Fault::Failures(_)) => incident.happened().is_some(),
             (Cause::Failure | Cause::Change, Fault::World(robot, _, mishap)) => {
+                // A rate of failures may have struck the robot earlier.
+                let times = incident.struck.zip(fault.onset());
                 member == Some(robot)
+                    && times.is_none_or(|(struck, onset)| struck >= onset - SIMULTANEOUS)
                     && incident.happened().is_some_and(|it| {
                         it.impossible.is_none() == line.landed && is_logged_as(mishap, line.number, &it.what)
                     })

@@ -88,6 +88,21 @@ fn two_kills_at_one_time_each_have_their_own_handovers() {
 }
 
 #[test]
+fn a_failure_at_a_time_is_not_taken_for_an_earlier_one_of_a_rate() {
+    let folder = site("faults-rate", &["ada"], PANEL);
+    let result = result(&folder, "run", &["fail ada at time 300", "fail each at rate 0.02"]);
+    let faults = result["account"]["faults"].as_array().unwrap();
+    let noticed = |fault: &str| {
+        let own = faults.iter().find(|it| it["fault"] == fault).unwrap();
+        own["strikes"][0]["noticed"].as_f64().unwrap()
+    };
+    assert!(
+        noticed("fail each at rate 0.02") < 300.0 && noticed("fail ada at time 300") >= 300.0,
+        "{faults:?}"
+    );
+}
+
+#[test]
 fn where_jobs_have_rewards_a_fault_costs_reward() {
     let folder = site("faults-reward", &["ada", "bo"], URGENT);
     let both = result(&folder, "both", &["kill ada at time 50", "kill bo at time 50"]);
