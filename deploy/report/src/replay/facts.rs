@@ -89,9 +89,14 @@ impl Facts {
         }
     }
 
-    pub(crate) fn arrive(&mut self, time: f64, goal: &str) {
+    /// From the first arrival on, a goal that has had none is hidden or yet to come. Only a robot's final place needs none.
+    pub(crate) fn arrive(&mut self, time: f64, goal: &str, robots: &Names) {
         if !std::mem::replace(&mut self.has_arrivals, true) {
-            self.goals.iter_mut().for_each(|goal| goal.wanted = Spans::default());
+            for goal in &mut self.goals {
+                if words(&goal.fact).1.iter().all(|arg| robots.find(arg).is_none()) {
+                    goal.wanted = Spans::default();
+                }
+            }
         }
         for index in self.literals_of(goal) {
             self.goals[index].wanted = Spans::between(time, None);

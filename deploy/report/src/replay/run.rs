@@ -112,7 +112,7 @@ impl Run {
                 self.notes.replace(line.json()?);
             }
             Entry::Arrived { time, goal, .. } => {
-                self.facts.arrive(*time, goal);
+                self.facts.arrive(*time, goal, &self.history.names);
                 self.notes.add("arrived", || line.json());
             }
             Entry::Restrictions { restrictions } => {

@@ -252,6 +252,10 @@ fn the_controls_keep_still_and_nothing_is_cut_off() {
     let arrivals =
         format!("{rows}.map(row => row.querySelector('[data-head=Arrived]').textContent).join('')");
     assert_eq!(browser.ask(&arrivals), "");
+    let lines = record(&folder.0.join("bleak"));
+    let places =
+        of(&lines, "outcome")[0]["jobs"].as_array().unwrap().iter().filter_map(|job| job["place"].as_str());
+    assert_eq!(browser.text("#jobs [data-head=Place] bdi"), Vec::from_iter(places).join("\n"));
 
     run(&folder, "unrewarded", &["--fault", "kill medics at time 100"]);
     browser.open(&report(&folder, "unrewarded"));

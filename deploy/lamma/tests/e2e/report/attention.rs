@@ -229,11 +229,11 @@ fn each_arrival_is_marked_and_its_goal_is_open_only_from_then() {
     let mut browser = Browser::start(&folder);
     browser.open(&report(&folder, "run"));
     assert_eq!(browser.text("#arrivals tbody th"), "0\n50");
-    assert_eq!(browser.ask("document.querySelectorAll('line.arrival').length"), 2);
+    assert_eq!(browser.ask("document.querySelectorAll('line.arrival').length"), 1, "the start has no line");
     for (time, open) in [(0.0, 1), (49.0, 0), (50.0, 1)] {
         seek(&mut browser, time);
         let summary = browser.text("#map-now");
-        assert!(summary.contains(&format!("Open goals: {open} of 2")), "at {time}: {summary}");
+        assert!(summary.contains(&format!("Open jobs: {open} of 2")), "at {time}: {summary}");
         assert_eq!(summary.contains("2 idle"), open == 0, "at {time}: {summary}");
     }
 }

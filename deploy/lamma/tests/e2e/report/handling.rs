@@ -7,13 +7,13 @@ use super::report;
 use crate::browser::Browser;
 use crate::tools::Folder;
 
-/// Two jobs of over an hour, among many short steps.
+/// Two long jobs among short drives. The run takes an hour and a half, so the axis ends with a long label.
 const LONG_JOBS: &str = r#"
 lanes = [["a", "b", "c", "d", "e"]]
-places = { a = [0, 0], b = [5, 0], c = [10, 0], d = [10, 5], e = [10, 10] }
+places = { a = [0, 0], b = [10, 0], c = [20, 0], d = [20, 10], e = [20, 20] }
 kinds.mower = { skills = ["mow"] }
 robots.m1 = { kind = "mower", at = "a" }
-work.mow = { takes = 3590 }
+work.mow = { takes = 2680 }
 jobs = { "mow lawn1" = { at = "c" }, "mow lawn2" = { at = "e" } }
 "#;
 
@@ -47,16 +47,22 @@ fn a_run_of_hours_has_a_long_slider_labelled_bars_and_steps_that_can_be_selected
     browser.open(&report(&folder, "run"));
     assert_eq!(browser.ask("moment.getBoundingClientRect().width > 400"), true);
     assert_eq!(browser.text(".done .thing"), "lawn1 c\nlawn2 e");
-    assert_eq!(browser.ask("[...document.querySelectorAll('.axis-row text')].at(-1).textContent"), "2 h");
+    assert_eq!(
+        browser.ask("[...document.querySelectorAll('.axis-row text')].at(-1).textContent"),
+        "1 h 30 min"
+    );
     assert_eq!(count_outside(&mut browser, ".axis-row text", ".chart"), 0);
 
     let zooms = "[views.map.zoom, document.querySelector('.axis-row').textContent]";
     let ticks = browser.ask(zooms)[1].clone();
     browser.press("+");
     assert_eq!(browser.ask(zooms), json!([2, ticks]), "the keys of a fresh page are the map's");
-    // The row is 56 pixels high, and its first drives take less than one of its width.
-    browser.ask("(([x, y]) => document.elementFromPoint(x, y).dispatchEvent(new MouseEvent('click', { bubbles: true, clientX: x, clientY: y })))\
-        ((box => [box.left - 2, box.top + 20])(document.querySelector('.done').getBoundingClientRect()))");
+    // The two drives between the bars take little more than two pixels.
+    browser.ask(
+        "(bar => document.querySelector('.gantt').dispatchEvent(new MouseEvent('click',
+           { bubbles: true, clientX: Math.round(bar.left - 1), clientY: bar.top + 20 })))
+         (document.querySelectorAll('.done rect')[1].getBoundingClientRect())",
+    );
     assert!(browser.text(".panel").starts_with("m1 drive"), "{}", browser.text(".panel"));
     browser.press("+");
     let zoomed = browser.ask(zooms);

@@ -4,6 +4,10 @@
 const MOST_CHIPS = 16;
 const CHIPS_FROM_PX = 48;
 const CHIP_PX = 17;
+/** Chips keep clear of where the robots are during so many of a run's first steps. */
+const STEPS_TO_AVOID = 60;
+/** A pixel farther from its place is as bad for a stack of chips as covering so many. */
+const DISTANCE_COST = 20;
 
 /** The names of the objects that get chips. */
 function namedThings({ map, goals }, camera) {
@@ -24,6 +28,19 @@ const chip = (text, kind, x, y, marks = []) => s('g', { class: `chip ${kind}`, t
   s('rect', { width: chipWidth(text, marks), height: CHIP_PX - 1, rx: 4 }), s('text', { x: chipWidth(text) / 2, y: 12 }, text),
   marks.map(({ state, title }, i) => goalMark(state, chipWidth(text, marks) - 3 - (marks.length - i - 0.5) * GOAL_MARK_PX, 8, title)));
 
+/** Where the robots of a small team would cover a chip. It matters most at the start and the end, where a page opens. */
+function robotBoxes(run, camera, robotsAt) {
+  if (run.team.length > MOST_LISTED || !run.map.household && camera.unit < CHIPS_FROM_PX) return [];
+  const passing = run.steps.slice(0, STEPS_TO_AVOID).flatMap(({ start, end }) => [0.25, 0.5, 0.75].map(part => [start + part * (end - start), 0.3]));
+  const [boxes, reach] = [new Map(), camera.radius + 3];
+  for (const [time, weight] of [...passing, [run.from, 1], ...run.running ? [] : [[run.length, 1]]]) {
+    for (const [x, y] of robotsAt(time).map(({ point }) => point).filter(Boolean)) {
+      boxes.set(String([x, y].map(value => Math.round(value / camera.radius))), { x: x - reach, y: y - reach, width: 2 * reach, height: 2 * reach, weight });
+    }
+  }
+  return [...boxes.values()];
+}
+
 /** `stacks` has the text and kind of each chip, by place. A stack goes to the side of its place where it covers least. */
 function chipLayer(stacks, map, camera, covered) {
   const taken = [...covered];
@@ -37,13 +54,19 @@ function chipLayer(stacks, map, camera, covered) {
     const [level, above, below] = [y - height / 2, y - gap - height, y + gap];
     // A robot's load is to its upper right.
     const boxes = [...map.lanes.length || map.targets.length ? [[left, level]] : [], [centred, above], [left, level], [right, level], [centred, below], [centred, below + CHIP_PX], [centred, above - CHIP_PX],
-      [right, above], [left, above], [right, below], [left, below]].map(([x, y]) => ({ x, y, width, height }));
+      ...[above, below].flatMap(y => [[x + gap, y], [x - gap - width, y]])].map(([x, y]) => ({ x, y, width, height }));
     const frame = { x: 0, y: 0, width: camera.width, height: camera.height };
     const isInView = sharedArea({ x, y, width: 1, height: 1 }, frame) > 0;
     const inFrame = box => isInView ? { ...box, x: clamp(box.x, 1, camera.width - width - 1), y: clamp(box.y, 1, camera.height - height - 1) } : box;
-    const box = least(boxes.map(inFrame), box => Math.round(taken.reduce((sum, other) => sum + sharedArea(box, other), 0)));
+    const distance = box => Math.hypot(x - clamp(x, box.x, box.x + width), y - clamp(y, box.y, box.y + height));
+    const covers = box => taken.reduce((sum, other) => sum + (other.weight ?? 1) * sharedArea(box, other), 0);
+    const box = least(boxes.map(inFrame), box => Math.round(covers(box) + DISTANCE_COST * Math.max(0, distance(box) - sideGap)));
     taken.push(box);
-    return chips.map(({ text, kind, marks }, i) => chip(text, kind, box.x + (width - chipWidth(text, marks)) / 2, box.y + i * CHIP_PX, marks));
+    const corners = chips.map(({ text, marks }, i) => [box.x + (width - chipWidth(text, marks)) / 2, box.y + i * CHIP_PX]);
+    // A stack between several places would not say whose it is.
+    const nearest = [clamp(x, box.x + width / 4, box.x + width * 0.75), clamp(y, box.y + CHIP_PX / 2, box.y + height - CHIP_PX / 2)];
+    return [...map.household ? [] : [s('path', { class: 'leader', d: polyline([[x, y], nearest]) })],
+      ...chips.map(({ text, kind, marks }, i) => chip(text, kind, ...corners[i], marks))];
   });
 }
 

@@ -90,7 +90,7 @@ class MapView {
     const scale = fit * this.zoom;
     const unit = map.spacing * scale;
     const crowding = Math.sqrt(Math.max(1, (map.grid ? 0 : 5) * team.length / map.places.length));
-    this.camera = { width, height, scale, unit, radius: pixel(clamp(unit * 0.42 / crowding, team.length > 100 ? 2.5 : 4.5, 14)),
+    this.camera = { width, height, scale, unit, radius: pixel(clamp(unit * 0.42 / crowding, team.length > 100 ? 2.5 : 4.5, clamp(width / 30, 11, 14))),
       project: ([px, py]) => [width / 2 + (px - x) * scale, height / 2 - (py - y) * scale] };
     this.frame.style.height = `${height}px`;
     this.frame.classList.toggle('zoomed', this.zoom > 1);
@@ -102,7 +102,7 @@ class MapView {
     const floor = floorLayer(map, this.camera, restricted);
     this.floor.replaceChildren(...floor.elements, ...paths, ...floor.names);
     this.trails.replaceChildren(...this.flyers.map(dot => dot.trail));
-    this.covered = floor.covered;
+    this.covered = [...floor.covered, ...robotBoxes(this.run, this.camera, time => this.robotsAt(time))];
     this.named = namedThings(this.run, this.camera);
     this.changesDrawn = null;
     this.dots.forEach(dot => Object.assign(dot, robotDot(dot, this.camera.radius)));
@@ -116,6 +116,21 @@ class MapView {
     return [this.stands[from], ...(this.run.map.ways[[from, to]] ?? []).map(this.camera.project), this.stands[to]];
   }
 
+  /** What each robot does at a time, and where it is drawn. */
+  robotsAt(time) {
+    const states = this.run.team.map(robot => {
+      const activity = activityAt(this.run, robot, time);
+      const position = activity.state === 'removed' ? null : positionAt(robot, time);
+      return { activity, position, charge: robot.battery && valueAt(robot.battery, time),
+        point: position && along(this.way(position.from, position.to), position.part) };
+    });
+    // A lost robot may have been taken away. It makes room for the others only where places have some to spare.
+    const { radius, unit } = this.camera;
+    separate(states.filter(({ point, activity }) => point && (activity.state !== 'lost' || unit > 4 * radius)).map(({ point }) => point),
+      Math.min(2 * radius + 2, 0.9 * unit), point => this.zoom === 1 && keepInFrame(point, this.camera));
+    return states;
+  }
+
   draw() {
     const { run, dots } = this;
     const time = this.clock.time;
@@ -123,17 +138,7 @@ class MapView {
     if (changes !== this.changesDrawn) this.drawObjects(time);
     this.changesDrawn = changes;
     const { loads } = this;
-    for (const dot of dots) {
-      dot.activity = activityAt(run, dot.robot, time);
-      const position = dot.activity.state === 'removed' ? null : positionAt(dot.robot, time);
-      dot.charge = dot.robot.battery && valueAt(dot.robot.battery, time);
-      dot.point = position && along(this.way(position.from, position.to), position.part);
-      dot.position = position;
-    }
-    // A lost robot may have been taken away. It makes room for the others only where places have some to spare.
-    const { radius, unit } = this.camera;
-    separate(dots.filter(dot => dot.point && (dot.activity.state !== 'lost' || unit > 4 * radius)).map(dot => dot.point),
-      Math.min(2 * radius + 2, 0.9 * unit), point => this.zoom === 1 && keepInFrame(point, this.camera));
+    this.robotsAt(time).forEach((state, i) => Object.assign(dots[i], state));
     dots.filter(dot => dot.point && dot.chipSize).forEach(dot => keepChipsInFrame(dot, this.camera));
     change(this.links, 'd', crewLinks(dots, this.dotsByName).map(polyline).join(''));
     const withPast = this.flyers.reduce((sum, dot) => sum + dot.flights.length, 0) <= MOST_TRAILS;

@@ -7,7 +7,7 @@ function verdict(run) {
   const makespan = run.account.makespan ?? run.length;
   const length = run.unitSeconds ? run.duration(makespan) : plural(number(makespan), run.timed && !run.household ? 'time unit' : 'time step');
   const steps = run.applied.length ? ` in ${length}` : '';
-  const victims = unique(run.of('lost').map(line => line.robot));
+  const victims = unique(run.of('lost').map(line => line.robot)).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const failed = run.of('refused').length + run.of('aborted').length;
   const although = victims.length ? `, although ${few(victims)} ${victims.length > 1 ? 'were' : 'was'} lost${run.team.some(it => victims.includes(it.name) && it.present === 'lost') ? '' : ' for a time'}`
     : failed ? `, although ${plural(failed, 'step')} failed`
