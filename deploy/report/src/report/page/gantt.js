@@ -250,10 +250,11 @@ class Timeline {
   }
 
   /** Selects the step under the pointer, even if it is too narrow for a bar. Elsewhere it sets the time. */
-  click([x, y], target) {
+  click(point, target) {
+    const [chart, rows] = [this.chart, this.svg].map(element => element.getBoundingClientRect());
+    const [x, y] = [point[0] + chart.x - rows.x, point[1] + chart.y - rows.y];
     const time = this.start + (x - this.left) / this.unit;
-    const down = y + this.chart.getBoundingClientRect().top - this.svg.getBoundingClientRect().top;
-    const row = this.svg.contains(target) && x >= this.left ? this.rows[Math.floor(down / this.rowHeight)] : undefined;
+    const row = this.svg.contains(target) && x >= this.left ? this.rows[Math.floor(y / this.rowHeight)] : undefined;
     const distance = step => Math.max(step.start - time, time - step.end, 0) * this.unit;
     const step = this.run.steps[target.closest('[data-step]')?.dataset.step] ?? least(row?.steps.filter(step => distance(step) <= NARROW_BAR_PX) ?? [], distance);
     if (step) this.choose(step);
