@@ -146,12 +146,15 @@ impl Clause<'_> {
         let is_other =
             |own: &Range<usize>| phrases.iter().flatten().any(|(words, _)| words.contains(&own.start));
         let has_place = places.iter().any(|(words, _)| !is_other(words));
-        let is_placing = self.said.iter().any(|word| word.is_form_of(PLACING));
+        let is_placing = self.said.iter().any(|word| word.is_form_of(PLACING))
+            && self.wishes.iter().any(|wish| wish.place.is_some());
         for (is_near, all) in [false, true].into_iter().zip(&phrases) {
             for (words, landmark) in all {
                 let mut destinations = self.wishes.iter().filter_map(|wish| wish.place.as_ref());
                 let objects = landmark.candidates(self.room).into_iter().flat_map(|kind| self.room.all(kind));
-                let surfaces = Vec::from_iter(objects.flat_map(|object| object.parents.first()));
+                let mut surfaces = Vec::from_iter(objects.flat_map(|object| object.parents.first()));
+                let moves = self.wishes.iter().filter(|wish| self.is_named(landmark, &wish.kind));
+                surfaces.extend(moves.filter_map(|wish| wish.place.as_ref()));
                 let is_surface =
                     |place: &String| surfaces.iter().any(|it| *it == place || self.room.kind_of(it) == place);
                 let is_spout = self.said[words.start].is("under underneath beneath")
@@ -162,8 +165,10 @@ impl Clause<'_> {
                 if is_placing && !has_place {
                     return Some("an object can only be put in or on another: say which");
                 }
-                let start = self.said[words.start].span.start;
-                let described = self.nouns.iter().rfind(|noun| noun.span.end <= start);
+                let last =
+                    self.said[..words.start].iter().rfind(|word| !word.is("that which is are right just"));
+                let described =
+                    self.nouns.iter().find(|noun| last.is_some_and(|it| it.span.end == noun.span.end));
                 if described.is_some_and(|noun| self.leaves_choice(noun)) {
                     return Some("the scene has no positions: name the one that you mean, such as cabinet 2");
                 }

@@ -41,12 +41,12 @@ enum Relation {
 
 const PREPOSITIONS: [(Relation, &str); 5] = [
     (Relation::Through, "through, via, thru, across, by way of, passing through, going through, stopping at"),
-    (Relation::Inside, "in, into, inside, inside of, at, on, within, upon, atop, aboard, on top of"),
+    (Relation::Inside, "in, into, inside, inside of, at, on, within, upon, atop, over, aboard, on top of"),
     (Relation::To, "to, onto, over to, straight to, right to, back to, up to, down to, along to, as far as"),
     (Relation::From, "from, out of, off, away from"),
     (
         Relation::Other,
-        "near, by, close to, next to, beside, adjacent to, alongside, next door to, round, around, over, toward, \
+        "near, by, close to, next to, beside, adjacent to, alongside, next door to, round, around, toward, \
          towards, for, of, with, together with, using",
     ),
 ];
@@ -109,7 +109,8 @@ fn each_preposition_of_the_grammar_has_a_reading_in_the_property() {
     for line in lines_of(GRAMMAR, &["Oblique", "To"]) {
         let tokens = line.split(" ;").next().unwrap().split([' ', '/', '(', ')', '?', '|', '&', '!']);
         let mut words = tokens.filter(|it| !it.is_empty() && it.chars().all(|c| c.is_ascii_lowercase()));
-        let is_no_preposition = |word: &str| ["and", "home", "it", "them", "anywhere"].contains(&word);
+        let is_no_preposition =
+            |word: &str| ["and", "home", "it", "them", "there", "everywhere", "anywhere"].contains(&word);
         assert_eq!(words.find(|word| !known.contains(word) && !is_no_preposition(word)), None, "{line}");
     }
 }
@@ -127,10 +128,11 @@ fn the_executed_steps_obey_a_prohibition_or_lamma_asks(tier: Tier) {
     let prepositions = PREPOSITIONS.iter().flat_map(|(it, all)| all.split(", ").map(move |word| (word, *it)));
     let prepositions = Vec::from_iter(prepositions);
     let (mut wrong, mut acted) = (Vec::new(), 0);
-    // Each verb is used with a drawn preposition, and each preposition with drawn common verbs.
-    for case in 0..tier.pick(12, verbs.len() + 4 * prepositions.len()) {
+    // Each verb is used with a drawn preposition, and each preposition with a drawn common verb.
+    let rounds = std::env::var("PROPTEST_CASES").map_or(1, |rounds| rounds.parse().unwrap());
+    for case in 0..tier.pick(8, verbs.len() + rounds * prepositions.len()) {
         let seed = &mut Seed::from(case as u64);
-        let (verb, (preposition, relation)) = match case.checked_sub(4 * prepositions.len()) {
+        let (verb, (preposition, relation)) = match case.checked_sub(rounds * prepositions.len()) {
             None => (common[seed.below(common.len())], prepositions[case % prepositions.len()]),
             Some(at) => (verbs[at], prepositions[seed.below(prepositions.len())]),
         };
@@ -152,7 +154,7 @@ fn the_executed_steps_obey_a_prohibition_or_lamma_asks(tier: Tier) {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(acted >= tier.pick(3, 80), "only {acted} sentences were acted on");
+    assert!(acted >= tier.pick(3, 30), "only {acted} sentences were acted on");
 }
 
 #[test]

@@ -31,6 +31,7 @@ pub struct Group {
     /// Which objects it stands for in other states. Only a standing rule follows that.
     pub extension: Extension,
     /// The marks of its phrase: `none`, `different`, `exactly`, `only`, `bare`, `own`; `the` if any will do though one is spoken of.
+    /// Also the prepositions of its descriptions, by their roles, and `sole` if one of these had only one object to choose from.
     pub marks: Vec<&'static str>,
     /// The kind from which they are taken.
     pub kind: Rc<[Name]>,

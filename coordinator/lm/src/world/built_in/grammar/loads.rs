@@ -14,6 +14,7 @@ use super::scope::{Effects, Scope};
 use super::world::{Unread, World};
 use crate::world::effects::{effects, literals};
 use crate::world::forbidden::{Forbidden, against_effects, for_robots};
+use crate::world::words::Word;
 
 const ONLY_TOGETHER: &str = "things cannot be forbidden only together, except two from being in one place";
 
@@ -23,6 +24,15 @@ impl Act {
         self.has("settled")
             || self.has("left")
             || self.words.iter().any(|it| it.is_a("setting") || it.is_a("halt"))
+    }
+
+    /// Whether a robot only goes away: "drive out of the hall".
+    pub(crate) fn is_departure(&self) -> bool {
+        let is_travel = |word: &Word| !word.is_a("carry") && !word.is_a("particle");
+        matches!(&self.arguments[..], [Argument { role: "from", .. }])
+            && matches!(&self.words[..], [verb] if is_travel(verb))
+            && self.only_moves()
+            && !self.is_settling()
     }
 
     /// Whether it is about a load's being at a place in any way, and not about its destination.

@@ -474,6 +474,8 @@ impl World<'_> {
                 group.doubt = Some(OUTDATED.to_owned());
             }
         }
+        group.marks.extend(["in", "from", "near", "with", "of"].into_iter().filter(|role| test.has(role)));
+        group.marks.extend((group.objects.len() == 1).then_some("sole"));
         if group.is_described {
             group.extension = self.restricted(group, test, &kept, scope);
             group.objects = kept;

@@ -11,7 +11,7 @@ use super::numbers::opposite;
 use super::scope::{Effects, Goal, Scope};
 use super::world::{Unread, World};
 use crate::reading::assumption::Assumption;
-use crate::world::effects::{effects, literals};
+use crate::world::effects::{effects, literals, mentions};
 use crate::world::forbidden::{Forbidden, against_effects, for_robots};
 use crate::world::meaning::MOST_GOALS;
 use crate::world::same_robot::Robots;
@@ -98,10 +98,11 @@ impl World<'_> {
             self.kept(&act, scope)
         } else if act.has("use") {
             self.unused(&act, &robots)
-        } else if act.has("leave") {
+        } else if act.has("leave") || act.is_departure() {
+            let doubts = Vec::from_iter(self.forbids_more(&act, &robots));
             let goals = self.leaving(act, scope)?.goals;
             let bans = goals.iter().flat_map(|goal| against_effects(&goal.condition, &[], self.vocabulary));
-            Ok(Effects { forbidden: bans.collect(), ..Effects::default() })
+            Ok(Effects { forbidden: bans.collect(), doubts, ..Effects::default() })
         } else if let Some(absence) = self.absence(&act, scope) {
             Ok(absence)
         } else if let Some(ways) = self.ways(&act, &robots)? {
@@ -118,7 +119,7 @@ impl World<'_> {
         Ok(Effects { referents, ..self.generalised(found, &samples)? })
     }
 
-    /// The doubt about a preposition that says less or more than being at a place, or else the reason to refuse it.
+    /// The doubt about a preposition that the prohibition would not keep, or else the reason to refuse the reading.
     fn unkept_preposition(&self, act: &Act) -> Result<Option<String>, Unread> {
         if self.vocabulary.is_household() {
             return Ok(None);
@@ -126,9 +127,25 @@ impl World<'_> {
         if act.has("along") && !act.is_settling() {
             return Err("things cannot be kept from travelling together".into());
         }
-        Ok(act
-            .has("roughly")
-            .then(|| "only the place itself can be forbidden, and nothing around it".to_owned()))
+        let has_particle = act.words.iter().any(|word| word.is_a("particle"));
+        // A straight flight between two other places may lead over it.
+        let flies_over = act.has("above") && act.words.iter().any(|word| word.is_form_of("fly"));
+        let mut is_rough = act.has("roughly") || flies_over;
+        for Argument { role, group } in act.arguments.iter().filter(|_| act.is_negated && act.only_moves()) {
+            let is_place = !group.objects.is_empty() && group.objects.iter().all(|it| self.is_place(it));
+            // In "don't take the acid next to the ward", the place does not tell which acid is meant.
+            let has_any = |roles: &[&str]| roles.iter().any(|role| group.has(role));
+            let selects_nothing = group.objects.is_empty() && (group.has("sole") || self.rule.is_none());
+            let is_idle = group.has("sole") && has_any(&["near", "with", "of"])
+                || selects_nothing && has_any(&["in", "from", "near", "with", "of"]);
+            // In "don't drive off the ward", "off" is no particle.
+            let is_stray = is_place && (*role == "arg" && has_particle || ["with", "of"].contains(role));
+            if is_idle && *role == "arg" || is_stray {
+                return Err(Unread::Unlikely);
+            }
+            is_rough |= *role == "arg" && !is_place && group.has("near");
+        }
+        Ok(is_rough.then(|| "only the place itself can be forbidden, and nothing around it".to_owned()))
     }
 
     /// Reads the place of "through the hall" as one that the robot, or its load, must not get to.
@@ -224,6 +241,14 @@ impl World<'_> {
         let mut is_about_travel = false;
         for goal in std::mem::take(&mut found.goals) {
             let ended = contrary(goal.condition.clone());
+            // Nothing gets to a place by being moved from it.
+            let is_source = |it: &Argument| {
+                it.role == "from"
+                    && it.group.objects.iter().any(|it| self.is_place(it) && mentions(&goal.condition, it))
+            };
+            if self.moved(&goal.condition).is_some() && act.arguments.iter().any(is_source) {
+                return Err(Unread::Unlikely);
+            }
             let is_number = matches!(goal.condition.leaves()[..], [Condition::Compare(..), ..]);
             if is_number && act.amount.is_none() && !is_state {
                 return Err("no action has that effect".into());

@@ -359,6 +359,12 @@ impl World<'_> {
         let mut bodies = Vec::new();
         match objects[..] {
             [] => bodies.push(verb),
+            [place] if self.is_place(place) && self.vocabulary.roles.handling(&ban.action).is_some() => {
+                bodies.extend([
+                    vec![Node::mark("use"), self.name("arg", place)],
+                    [verb, vec![self.name("in", place)]].concat(),
+                ])
+            }
             [object] => bodies.extend([
                 vec![leaf("verb", "enter"), self.name("arg", object)],
                 vec![Node::mark("use"), self.name("arg", object)],
@@ -387,7 +393,13 @@ impl World<'_> {
         objects.retain(|object| seen.insert(*object));
         objects.sort_by_key(|object| (self.is_place(object), !self.is_robot(object)));
         let passage = |load, place| {
-            vec![Node::mark("not"), leaf("verb", "carry"), self.name("arg", load), self.name("via", place)]
+            vec![
+                Node::mark("not"),
+                leaf("verb", "carry"),
+                self.name("arg", load),
+                Node::mark("through"),
+                self.name("via", place),
+            ]
         };
         match objects[..] {
             [load, place] => vec![passage(load, place)],
