@@ -104,8 +104,11 @@ fn a_list_a_forall_and_an_instruction_give_the_same_rows(tier: Tier) {
 fn switching_off_has_a_robot_and_times() {
     let args =
         ["run", "Switch off the light", "--scene", "FloorPlan6", "--team", "robot1", "--bus", "inproc"];
-    let (_, result) =
-        tools::json(&output(&Folder::new("jobs"), &[&args[..], &["--format", "json"]].concat()));
+    let folder = Folder::new("jobs");
+    let more = ["--format", "json", "--run-dir", "run"];
+    let (_, result) = tools::json(&output(&folder, &[&args[..], &more].concat()));
+    let events = crate::report::record(&folder.0.join("run"));
+    assert_eq!(events.iter().find(|it| it["kind"] == "room").unwrap()["moves"], json!(["GoToObject"]));
     let [job] = rows(&result) else { panic!("{result}") };
     assert_eq!((&job["robots"], job["end"].as_f64()), (&json!(["robot1"]), Some(2.0)), "{job}");
 }

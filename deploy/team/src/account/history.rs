@@ -12,9 +12,6 @@ use super::spans::{Span, Spans};
 use super::steps::{Delay, Kind, SIMULTANEOUS, Step, StepId, Steps};
 use super::stored;
 
-/// The only move of the household, which has no map.
-const HOUSEHOLD_MOVE: &str = "GoToObject";
-
 /// A robot or a channel of the equipment.
 #[derive(Clone, Default)]
 pub struct Member {
@@ -118,11 +115,12 @@ impl History {
             Entry::Aborted { step, .. } => return Some(self.step(t, Kind::Aborted, step)),
             Entry::Task(task) => {
                 self.is_household = task.scene.is_some();
-                self.moves.extend(self.is_household.then(|| HOUSEHOLD_MOVE.to_owned()));
+                self.moves.extend(self.is_household.then(|| stored::HOUSEHOLD_MOVE.to_owned()));
                 for robot in &task.team {
                     self.member(&robot.name);
                 }
             }
+            Entry::Room(room) if !room.moves.is_empty() => self.moves = BTreeSet::from_iter(room.moves),
             Entry::Map(map) => (self.positions, self.moves) = (map.robot_at, map.moves),
             Entry::World { .. } if !self.has_world => {
                 (self.has_world, self.lacks_start) = (true, self.steps.epoch().is_some());
@@ -275,7 +273,7 @@ impl History {
     fn note_travel(&mut self, index: usize) {
         let step = &mut self.steps.all[index];
         let mut moved = BTreeSet::new();
-        if self.is_household && step.applied.action.eq_ignore_ascii_case(HOUSEHOLD_MOVE) {
+        if self.is_household && self.moves.iter().any(|it| it.eq_ignore_ascii_case(&step.applied.action)) {
             moved.insert(step.id.robot);
         }
         for fact in &step.applied.change.added {

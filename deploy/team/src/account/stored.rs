@@ -6,6 +6,9 @@ use lamma_protocol::record::Injected;
 use crate::fault::Onset;
 use crate::fault::grammar::{Blow, Fault, Point};
 
+/// Up to release 0.2.0, the `room` event did not name the household's only move.
+pub(super) const HOUSEHOLD_MOVE: &str = "GoToObject";
+
 /// The victim and the time of a kill at a logical time, if no `killed` event gives them.
 pub(super) fn timed_kill(injected: &Injected) -> Option<(&str, f64)> {
     if !injected.landed || injected.number.is_some() {

@@ -1,6 +1,9 @@
 //! What the launcher tells of a run before it starts: the task, the team and the room.
 
+use std::collections::BTreeSet;
+
 use lamma_domains::world::WorldSetup;
+use lamma_pddl::ast::{Action, Effect, Term};
 use lamma_protocol::record::{Entry, Placed, Robot, Room, Task};
 
 use crate::run::spec::RunSpec;
@@ -52,7 +55,22 @@ pub fn room(world: &World) -> Option<Entry> {
         Some(Placed { name: thing.name.clone(), at: [x, z], stand: thing.stand })
     });
     let things: Vec<Placed> = things.collect();
-    (!things.is_empty()).then(|| Entry::Room(Room { things, ..floor(setup) }))
+    let moves = setup.domain.actions.iter().filter(|it| is_move(it)).map(|it| it.name.to_string()).collect();
+    (!things.is_empty()).then(|| Entry::Room(Room { things, moves, ..floor(setup) }))
+}
+
+/// Whether an action changes only one relation between its robot and things. A household's robot is at several at once.
+fn is_move(action: &Action) -> bool {
+    let robot = action.params.first().map(|robot| Term::Variable(robot.name.clone()));
+    let mut changed = BTreeSet::new();
+    for effect in action.effect.leaves() {
+        let (Effect::Add(atom) | Effect::Delete(atom)) = effect else { continue };
+        if atom.args.len() != 2 || atom.args.first() != robot.as_ref() {
+            return false;
+        }
+        changed.insert(&atom.predicate);
+    }
+    changed.len() == 1
 }
 
 fn floor(setup: &WorldSetup) -> Room {
@@ -62,6 +80,6 @@ fn floor(setup: &WorldSetup) -> Room {
         corner: Some(floor.corner),
         cell: Some(CELL_M),
         rows: floor.rows,
-        things: Vec::new(),
+        ..Room::default()
     })
 }

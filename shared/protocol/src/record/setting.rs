@@ -83,6 +83,9 @@ pub struct Room {
     pub rows: Vec<String>,
     /// What has a place.
     pub things: Vec<Placed>,
+    /// The actions that take a robot to another place.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub moves: Vec<String>,
 }
 
 /// A thing with its place.
