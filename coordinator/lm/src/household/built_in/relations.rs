@@ -17,7 +17,7 @@ use crate::world::words::{Word, words};
 const DEGREES: &str = "cleaner cleanest dirtier dirtiest sharper sharpest blunter bluntest riper ripest fresher freshest \
                        softer softest harder hardest farther farthest further furthest nicer nicest prettier prettiest";
 /// Each places something at a distance from its object.
-const POSITIONS: [&str; 19] = [
+const POSITIONS: [&str; 18] = [
     "under",
     "underneath",
     "beneath",
@@ -32,7 +32,6 @@ const POSITIONS: [&str; 19] = [
     "left of",
     "right of",
     "across from",
-    "away from",
     "far from",
     "farthest from",
     "nearest to",
@@ -95,7 +94,9 @@ impl Clause<'_> {
 
     /// Whether a wish is about a noun that fits several objects, so that words about it would have to choose.
     fn leaves_choice(&self, noun: &Noun) -> bool {
-        let objects: usize = noun.candidates(self.room).iter().map(|kind| self.room.all(kind).len()).sum();
+        // A basin is a part of its sink, and no second one.
+        let kinds = noun.candidates(self.room).into_iter().filter(|kind| !kind.ends_with("Basin"));
+        let objects: usize = kinds.map(|kind| self.room.all(kind).len()).sum();
         let mut names = self.wishes.iter().flat_map(|wish| wish.place.iter().chain([&wish.kind]));
         let is_open = |name: &String| self.is_named(noun, name) && self.room.kind_of(name) == name;
         objects > 1 && noun.numbers.is_empty() && names.any(is_open)

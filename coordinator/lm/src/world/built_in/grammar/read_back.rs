@@ -362,6 +362,8 @@ impl World<'_> {
             [place] if self.is_place(place) && self.vocabulary.roles.handling(&ban.action).is_some() => {
                 bodies.extend([
                     vec![Node::mark("use"), self.name("arg", place)],
+                    vec![leaf("verb", "load"), self.name("in", place)],
+                    vec![leaf("verb", "unload"), self.name("in", place)],
                     [verb, vec![self.name("in", place)]].concat(),
                 ])
             }
