@@ -5,10 +5,10 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_planner::{MakespanLimits, WorldState};
 
-use super::bidding::exchange::Exchange;
-use super::bidding::local::with_local_bids;
-use super::pipeline::sorted;
+use crate::bidding::exchange::Exchange;
+use crate::bidding::local::with_local_bids;
 use crate::mission::understand::Subgoal;
+use crate::pipeline::sorted;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};
 use crate::plan::team_plan::TeamPlan;

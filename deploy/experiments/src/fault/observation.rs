@@ -11,10 +11,10 @@ use lamma_measures::run::RunMeasures;
 use lamma_planning::mission::result::{Deviation, DeviationCode, JobState, OutcomeKind};
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::Transport;
-use lamma_team::account::{History, RunAccount};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap};
 use lamma_team::fault::{Onset, Outage};
+use lamma_team::run::model_usage::ModelUsage;
 use lamma_team::run::spec::RunSpec;
 use serde::{Deserialize, Serialize};
 
@@ -55,6 +55,9 @@ pub struct Observation {
     /// None after an error, and where the log has none.
     #[serde(default)]
     pub measures: Option<RunMeasures>,
+    /// The chat model that was asked.
+    #[serde(default)]
+    pub model: Option<String>,
 }
 
 impl RunRecord for Observation {
@@ -91,6 +94,7 @@ impl Observation {
         if trial.result.is_interrupted {
             return Err(Failure::fault("interrupted"));
         }
+        let model = ModelUsage::read(folder).map(|account| account.name);
         let faults_landed = trial.evidence.iter().filter(|one| one.landed).count();
         let disturbance = trial.disturbance().map(|cause| cause.text);
         if disturbance.is_some() || trial.result.outcome == OutcomeKind::Error && !trial.is_unsafe() {
@@ -101,6 +105,7 @@ impl Observation {
                 faults_landed,
                 cost: Some(trial.cost),
                 response: trial.response(false),
+                model,
                 ..failed
             });
         }
@@ -112,7 +117,6 @@ impl Observation {
         // A fault that has not landed does not explain why the mission failed.
         let own_failure = failure.filter(|_| judged.tried.score.verdict == Verdict::NotLanded);
         let progress = judged.response.map(|response| Progress::of(&trial, &faults, response));
-        let account = RunAccount::of(&History::of(trial.story.lines.clone()));
         Ok(Observation {
             outcome: trial.result.outcome,
             verdict: judged.tried.score.verdict,
@@ -127,7 +131,8 @@ impl Observation {
             deviations,
             reading: own_reading(spec, &trial.mission),
             stages: Some(stages(&trial.story.lines)),
-            measures: Some(RunMeasures::of(&trial.ended(&account), is_completed, folder)?),
+            measures: Some(RunMeasures::of(&trial.ended(), is_completed, folder)?),
+            model,
         })
     }
 
@@ -148,6 +153,7 @@ impl Observation {
             reading: None,
             stages: None,
             measures: None,
+            model: None,
         }
     }
 }

@@ -49,8 +49,8 @@ pub struct RunArgs {
     /// Who takes part.
     #[command(flatten)]
     pub team: TeamArgs,
-    /// Folder of your own world, which contains problem.pddl and either domain.pddl or robots/NAME.pddl. See `lamma new
-    /// --world`.
+    /// A site file, or the folder of your own world, which contains problem.pddl and either domain.pddl or
+    /// robots/NAME.pddl. See `lamma new --world`.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["pddl", "codmap"], help_heading = "Task")]
     pub world: Option<PathBuf>,
     /// PDDL goal, such as "(tote-at tote1 bay3)", to use instead of an instruction or the problem's goal.
@@ -141,7 +141,7 @@ pub struct CommonArgs {
     #[arg(long, value_name = "NUMBER", value_parser = values::temperature, help_heading = "Language model")]
     pub lm_temperature: Option<f64>,
     /// JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
-    #[arg(long, value_name = "JSON", help_heading = "Language model")]
+    #[arg(long, value_name = "JSON", value_parser = values::ExtraFields, help_heading = "Language model")]
     pub lm_extra: Option<lamma_lm::Extra>,
     /// Maximum number of input and output tokens for all tasks together. Tasks that exceed the budget count as
     /// unanswered.
@@ -225,7 +225,7 @@ pub struct CommonArgs {
     /// command, which is started once, or `unix:PATH`.
     #[arg(long, value_name = "COMMAND", help_heading = "Execution")]
     pub equipment: Option<String>,
-    /// Wall-clock milliseconds per simulated time step.
+    /// Wall-clock milliseconds that each step of a simulated robot takes, whatever its duration in the domain.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=60_000))]
     #[arg(help_heading = "Execution")]
     pub step_ms: u64,

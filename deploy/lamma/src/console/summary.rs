@@ -26,12 +26,15 @@ pub struct Findings {
     pub service: Option<(f64, f64)>,
     pub names: WrittenNames,
     pub rounding: Rounding,
+    /// Whether the world is a site, whose result speaks of jobs and not of facts.
+    pub is_site: bool,
 }
 
 /// The outcome and figures, then what became of each injected fault.
 pub fn ending(launched: &Launched, findings: &Findings, with_steps: bool) -> String {
-    let mut out = show::result(&launched.result, with_steps || is_verbose(), findings.rounding)
-        + &service_line(findings);
+    let mut out =
+        show::result(&launched.result, with_steps || is_verbose(), findings.rounding, findings.is_site)
+            + &service_line(findings);
     // Writing to a string does not fail.
     for (number, fault) in (1..).zip(&launched.injected) {
         let landed = if fault.landed { "" } else { "did not take effect: " };
@@ -53,16 +56,14 @@ pub fn ending(launched: &Launched, findings: &Findings, with_steps: bool) -> Str
 fn service_line(findings: &Findings) -> String {
     let Some((mean, longest)) = findings.service else { return String::new() };
     let (mean, longest) = (findings.rounding.time(mean), findings.rounding.time(longest));
-    format!(
-        "{HEAD}service{HEAD:#}  mean time {mean}, longest {longest} (from a goal's arrival until it is reached)\n"
-    )
+    format!("{HEAD}service{HEAD:#}  mean time {mean}, longest {longest} (from a job's arrival to its end)\n")
 }
 
-/// The makespan that a run's faults have changed. Where jobs arrive, the first plan is for other work.
+/// The makespan that a run's faults have changed.
 fn first_plan_line(findings: &Findings) -> String {
     let account = findings.account.as_ref().filter(|it| it.faults.iter().any(|fault| fault.landed));
-    let planned = account.and_then(|it| it.planned_end.filter(|end| Some(*end) != it.makespan));
-    let Some(planned) = planned.filter(|_| findings.service.is_none()) else { return String::new() };
+    let planned = account.and_then(|it| it.comparable_end.filter(|end| Some(*end) != it.makespan));
+    let Some(planned) = planned else { return String::new() };
     format!("{HEAD}before{HEAD:#}   makespan {} in the first plan\n", findings.rounding.time(planned))
 }
 
@@ -87,7 +88,7 @@ pub fn summary(launched: &Launched, findings: &Findings) -> String {
         tidy.left[MOST_LISTED].fact = format!("{rest} more");
         tidy.left[MOST_LISTED].reason = "see result.json".into();
     }
-    let mut out = show::result(&brief, false, findings.rounding) + &service_line(findings);
+    let mut out = show::result(&brief, false, findings.rounding, findings.is_site) + &service_line(findings);
     // Writing to a string does not fail.
     if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {
         let _ = writeln!(
@@ -109,6 +110,9 @@ pub fn summary(launched: &Launched, findings: &Findings) -> String {
                 plain(&findings.names.sentence(&faults.join("; ")))
             );
         }
+    }
+    if let Some(loss) = findings.account.as_ref().and_then(|account| faults::loss(account.lost_reward)) {
+        let _ = writeln!(out, "{HEAD}{:8}{HEAD:#} {loss}", "lost");
     }
     out += &first_plan_line(findings);
     if let Some(account) = ModelUsage::read(&launched.folder) {

@@ -25,7 +25,7 @@ use lamma_standing::{IDLE_ROBOT, IdleRule, Rules, SPOKEN_UNIT, Standing, Standin
 use lamma_world::{idle, time_unit};
 
 use super::folder::TeamDir;
-use super::models::{Models, is_served, parallel_readings};
+use super::models::{Models, parallel_readings};
 use super::port::{ControlPort, Present};
 use crate::error::Failure;
 use crate::record::recorded;
@@ -57,10 +57,10 @@ pub fn coordinate(
     let present = Present::default();
     let decomposer = Decomposer::new(spec, team.path(), world, present.clone())?;
     let rules = Rules {
-        has_slow_model: is_served(&spec.lm),
+        has_slow_model: spec.lm.is_served(),
         parallel_readings: parallel_readings(&spec.lm),
         reconsiders: spec.method.refinements > 0 && !matches!(*decomposer.world, World::Household(_)),
-        ..decomposer.user_world.as_ref().map(rules).unwrap_or_default()
+        ..decomposer.user_world.as_deref().map(rules).unwrap_or_default()
     };
     let machine = machine.with_rules(rules);
     let shared = Arc::new((Mutex::new(planner), decomposer));
@@ -138,7 +138,7 @@ struct Decomposer {
     models: Models,
     world: Arc<World>,
     /// The user's world, if there is one, for the names and phrases in its settings.
-    user_world: Option<lamma_world::World>,
+    user_world: Option<Arc<lamma_world::World>>,
     present: Present,
     /// The vocabulary, cached with the team whose objects it was built for.
     vocabulary: Mutex<Option<(Arc<Team>, Arc<Vocabulary>)>>,
@@ -151,7 +151,7 @@ impl Decomposer {
         let deadline = Duration::from_millis(spec.lm.timeout_ms.unwrap_or(spec.time_limit_ms / 2));
         let user_world = spec.source.user_world()?;
         // Mistakes in the names and phrases show at the start.
-        user_world.as_ref().map(vocabulary).transpose()?;
+        user_world.as_deref().map(vocabulary).transpose()?;
         Ok(Decomposer {
             models: models(spec, folder, deadline)?,
             world,
@@ -198,7 +198,7 @@ impl Decomposer {
         if let Some((_, words)) = known.as_ref().filter(|(of_team, _)| Arc::ptr_eq(of_team, &team)) {
             return Ok(words.clone());
         }
-        let words = Arc::new(words_for(self.user_world.as_ref(), &team)?);
+        let words = Arc::new(words_for(self.user_world.as_deref(), &team)?);
         *known = Some((team, words.clone()));
         Ok(words)
     }

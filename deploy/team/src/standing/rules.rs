@@ -21,7 +21,7 @@ use super::coordinator::words_for;
 /// What is needed to read the rules in an edited world.
 pub(super) struct Restatement<'a> {
     task: &'a TeamTask,
-    user_world: Option<lamma_world::World>,
+    user_world: Option<Arc<lamma_world::World>>,
     /// The actions that are new, or have other parameters or change other facts than before.
     changed: Vec<Name>,
 }
@@ -31,7 +31,7 @@ fn facts_changed_by(action: &Action) -> Vec<&Effect> {
 }
 
 impl<'a> Restatement<'a> {
-    pub fn new(old: &TeamTask, task: &'a TeamTask, user_world: Option<lamma_world::World>) -> Self {
+    pub fn new(old: &TeamTask, task: &'a TeamTask, user_world: Option<Arc<lamma_world::World>>) -> Self {
         let (before, after) = (Team::of_world(old).domain, Team::of_world(task).domain);
         let mut changed = Vec::new();
         for action in &after.actions {
@@ -54,7 +54,7 @@ impl<'a> Restatement<'a> {
             return Ok(());
         }
         let team = Arc::new(self.team(&world));
-        let words = words_for(self.user_world.as_ref(), &team).map_err(|failure| failure.text)?;
+        let words = words_for(self.user_world.as_deref(), &team).map_err(|failure| failure.text)?;
         let mut reader = Offline::new().map_err(|error| error.to_string())?;
         let is_changed = |it: &Prohibition| self.changed.iter().any(|name| *name == it.action.as_str());
         for rule in rules {

@@ -232,7 +232,7 @@ pub(crate) fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig,
         objects: task.objects.clone(),
         init: task.init.clone(),
         agents: agents.collect(),
-        on_lost: spec.source.user_world()?.and_then(|world| world.on_lost),
+        on_lost: spec.source.user_world()?.and_then(|world| world.on_lost.clone()),
         step_ms: spec.step_ms,
         events: Vec::new(),
         travel: None,
@@ -267,7 +267,7 @@ fn briefing(
                     &parse_goal(goal, &setup.domain, &setup.objects)?,
                     &Subjects::of(&setup.domain),
                 )),
-                Task::Instruction { .. } => None,
+                Task::Instruction { .. } | Task::OwnGoal(_) => None,
             };
             let score = household.score.as_ref().map(|entries| score_goal(setup, entries));
             let judged_by =
@@ -388,9 +388,9 @@ pub fn coordinator_parts(
         // A standing team's robots wait there between missions.
         _ if is_standing(folder) => FinalPlaces::default(),
         Some(_) => given_plan::final_places(spec)?,
-        None => spec.source.user_world()?.map(|world| world.final_places).unwrap_or_default(),
+        None => spec.source.user_world()?.map(|world| world.final_places.clone()).unwrap_or_default(),
     };
-    let machine = machine.with_final_places(final_places.0);
+    let machine = machine.with_final_places(final_places.0).with_site(spec.source.is_site()?);
     let machine = machine.with_conduct(spec.conduct(household.as_deref())?, household.is_some());
     let machine = match spec.source {
         // The agents of a factored task send their timing themselves.
@@ -570,7 +570,7 @@ fn makespan_limits(spec: &RunSpec, household: bool) -> MakespanLimits {
 /// The language model of the run. Its key, if it needs one, comes from the environment alone.
 pub fn language_model(lm: &LmSpec, seed: u64) -> Result<Box<dyn LanguageModel>, Failure> {
     let defaults = lamma_lm::Options::default();
-    let options = lamma_lm::Options {
+    let mut options = lamma_lm::Options {
         base_url: lm.url.clone(),
         model: lm.model.clone(),
         seed,
@@ -585,6 +585,9 @@ pub fn language_model(lm: &LmSpec, seed: u64) -> Result<Box<dyn LanguageModel>, 
         insecure: Permissions::current().insecure,
         ..defaults
     };
+    if lm.is_served() {
+        options.model = options.model_name().or_else(|| lm.listed_model.clone());
+    }
     let mut model = lamma_lm::from_spec(&lm.spec, &options).map_err(Failure::bad_input)?;
     if lm.longest.is_none() {
         model.adjust(Setting::LongerAnswers);
