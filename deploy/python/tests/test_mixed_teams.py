@@ -154,7 +154,7 @@ class Standing(Experimenting):
 
 
 class Measures(Experimenting):
-    def test_the_service_time_counts_goals_in_a_study_and_in_a_single_run(self):
+    def test_the_service_time_counts_jobs_in_a_study_and_in_a_single_run(self):
         write_world(
             f"""(:types robot place item) (:predicates {FACTS} (wrapped ?x - item)) {FREE_GO} {HANDLING}
             (:action wrap :parameters (?r - robot ?x - item) :precondition (has ?r ?x) :effect (wrapped ?x))""",

@@ -249,7 +249,7 @@ def test_the_team_replans_for_large_delays_and_not_for_ripples():
 def test_until_the_first_discovery_the_steps_do_not_depend_on_what_is_hidden(seed, options):
     sites = [town(seed, victims, hides=True, is_timed=True) for victims in (1, 2, 7)]
     results = [run(*write_site(site, f"w{n}"), f"--seed={seed}", *options) for n, site in enumerate(sites)]
-    first = min(job["arrived"] for result in results for job in result["jobs"] if job["reward"])
+    first = min(job["arrived"] for result in results for job in result["jobs"] if job["reward"] and job["arrived"])
     early = [[step for step in steps(result) if step[-2] < first] for result in results]
     assert early[0] and early[0] == early[1] == early[2]
     for site, result in zip(sites, results, strict=True):

@@ -356,9 +356,9 @@ fn a_site_file_its_generated_world_and_a_ranking_run_again() {
         lamma(&folder, &args).current_dir(folder.0.join("798a39da")).output().unwrap()
     };
     for (command, prints) in [
-        ("run --world farm --bus inproc --effort quick", "3 of 3 facts hold"),
-        ("new --world farm --site farm.toml", "3 places, 2 robots and 3 jobs"),
-        ("run --world farm --bus inproc --effort quick", "2 of 2 facts hold"),
+        ("run --world farm --bus inproc --effort quick", "3 of 3 jobs"),
+        ("new --world farm --site farm.toml", "3 places, 2 robots and 2 jobs"),
+        ("run --world farm --bus inproc --effort quick", "2 of 2 jobs"),
         ("top outage-run --once", "success"),
         ("fault rank ranking/ranked-campaign.toml --deadline 12 --out again", "hungarian"),
         ("scale --world warehouse --agents 1,2 --repeats 1 --out larger -- --effort=quick", "bottleneck"),
