@@ -78,7 +78,7 @@ lamma.serve_allocator(lambda robots, jobs: lamma.Assignment(
     {"r1": [job for job in jobs if not job.arrived]}, declined=[job for job in jobs if job.arrived == 3]))""")
         run = Run("w", allocator("mine.py"), "--arrivals=at 0 3", code=11)
         self.assertEqual((list(ends(run)), run.result["goal"]["missing"]), (["near"], ["(done late)"]))
-        self.assertIn("has declined (done late)", run.result["reason"])
+        self.assertIn("the allocator has declined it", run.result["reason"])
 
         self.ok("new", "--world=site", "--example=warehouse", "--robots=1", "--goals=12")
         write("mine.py", """import lamma

@@ -23,7 +23,10 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-network", &[]),
     ("lamma-roles", &["lamma-pddl"]),
     ("lamma-chat", &[]),
-    ("lamma-lm", &["lamma-chat", "lamma-pddl", "lamma-domains", "lamma-network", "lamma-roles"]),
+    (
+        "lamma-lm",
+        &["lamma-chat", "lamma-pddl", "lamma-domains", "lamma-network", "lamma-roles", "lamma-schedule"],
+    ),
     ("lamma-world", &["lamma-pddl"]),
     ("lamma-layout", &["lamma-world"]),
     ("lamma-site", &["lamma-pddl", "lamma-world"]),

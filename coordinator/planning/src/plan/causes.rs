@@ -1,12 +1,15 @@
 //! The causes for which a task's lots are left out, as far as they follow from its robots.
 
-use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, Condition, GroundAtom};
+use lamma_pddl::{Name, substitute};
 use lamma_protocol::timing::Rounding;
 
-use super::left_out::{LeftOut, is_able};
+use super::left_out::LeftOut;
 use super::lots::Lot;
+use super::model::Model;
+use super::prerequisites::{bindings_achieving, is_possible};
 use super::task::DecomposedTask;
-use crate::jobs::index::only_fact;
+use crate::jobs::index::{JobIndex, only_fact};
 use crate::jobs::{Cause, Reason, Wording};
 
 impl DecomposedTask<'_> {
@@ -83,4 +86,46 @@ impl DecomposedTask<'_> {
         }
         Cause::DoesNotFit { deadline, shifts, is_tried_alone }
     }
+}
+
+/// Whether a robot's type and fixed traits let it take part in a step that achieves a fact. For a load, it must also be able
+/// to pick that up.
+fn is_able(model: &Model, index: &JobIndex, member: usize, fact: &GroundAtom) -> bool {
+    let robot = model.name(member);
+    let takes_part = |action: &Action| {
+        bindings_achieving(action, fact, true).into_iter().any(|binding| {
+            model.seats(action).into_iter().any(|seat| {
+                let mut values = binding.clone();
+                (seat > 0 || model.team.members[member].can(&action.name))
+                    && values[seat].get_or_insert_with(|| robot.clone()) == robot
+                    && is_possible(model, action, &values)
+            })
+        })
+    };
+    model.team.domain.actions.iter().any(takes_part)
+        && index.load(fact).is_none_or(|load| can_pick_up(model, member, load))
+}
+
+fn can_pick_up(model: &Model, member: usize, load: &Name) -> bool {
+    let robot = model.name(member);
+    let picks_up = |action: &&Action| model.roles.handling(&action.name).is_some_and(|it| it.picked > 0);
+    for action in model.skills(member).filter(picks_up) {
+        for position in 1..action.params.len() {
+            let mut values = vec![None; action.params.len()];
+            (values[0], values[position]) = (Some(robot.clone()), Some(load.clone()));
+            let is_too_heavy = |condition: &Condition| {
+                let bound = substitute(condition, &action.params[0].name, robot);
+                let bound = substitute(&bound, &action.params[position].name, load);
+                let Ok(mut ground) = model.interpreter.ground_condition(&bound) else { return false };
+                model.statics().fold(&mut ground);
+                !model.interpreter.holds(&model.start, &ground)
+            };
+            let mut limits = action.precondition.conjuncts();
+            limits.retain(|condition| matches!(condition, Condition::Compare(..)));
+            if is_possible(model, action, &values) && !limits.into_iter().any(is_too_heavy) {
+                return true;
+            }
+        }
+    }
+    false
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use lamma_lm::{DraftNumber, INVENTED, LmError, SiteDraft, SiteRequest};
 use lamma_protocol::{counted, shell_word};
-use lamma_site::SiteNumber;
+use lamma_site::{Generated, SiteNumber};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::team::machines::language_model;
@@ -80,7 +80,7 @@ pub fn draft(args: &NewArgs, file: &Path, folder: &Path) -> Result<u8, Failure> 
     match drafted {
         Ok(draft) => {
             write(&draft)?;
-            super::new::print_notes(&lamma_site::generate(site, folder)?);
+            print_notes(&lamma_site::generate(site, folder)?);
             draft.left_out.iter().for_each(|rule| say(format_args!("not expressed: {}", plain(rule))));
             let marked = match draft.text.lines().filter(|line| line.contains(INVENTED)).count() {
                 0 => String::new(),
@@ -100,5 +100,11 @@ pub fn draft(args: &NewArgs, file: &Path, folder: &Path) -> Result<u8, Failure> 
             }
             Ok(exit::GAVE_UP)
         }
+    }
+}
+
+pub(super) fn print_notes(world: &Generated) {
+    for note in &world.notes {
+        say(format_args!("note: {note}"));
     }
 }

@@ -67,15 +67,9 @@ fn example(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
     Ok(format!("the {shipped} world"))
 }
 
-pub(super) fn print_notes(world: &Generated) {
-    for note in &world.notes {
-        say(format_args!("note: {note}"));
-    }
-}
-
 /// Prints the notes on a site's world, and says what it contains.
 fn describe(world: &Generated) -> String {
-    print_notes(world);
+    super::describe::print_notes(world);
     let (places, robots) = (counted(world.places, "place"), counted(world.robots, "robot"));
     format!("a world with {places}, {robots} and {}", counted(world.jobs, "job"))
 }

@@ -523,6 +523,20 @@ fn the_second_reader_accepts_what_it_accepted_in_version_7() {
     }
 }
 
+/// A key that a release lacked is read as `null`.
+fn without_nulls(value: &serde_json::Value) -> serde_json::Value {
+    use serde_json::Value;
+    match value {
+        Value::Array(items) => items.iter().map(without_nulls).collect(),
+        Value::Object(fields) => fields
+            .iter()
+            .filter(|(_, it)| !it.is_null())
+            .map(|(key, it)| (key.clone(), without_nulls(it)))
+            .collect(),
+        other => other.clone(),
+    }
+}
+
 #[test]
 fn every_stored_event_is_read_with_all_its_keys() {
     let mut open = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")];
@@ -535,7 +549,7 @@ fn every_stored_event_is_read_with_all_its_keys() {
             let mut typed = serde_json::to_value(line.entry().expect(text)).unwrap();
             (typed["t"], typed["by"]) = (line.t.into(), line.by.as_ref().into());
             for (key, stored) in line.json().unwrap().as_object().unwrap() {
-                assert_eq!(&typed[key], stored, "{key} in {text}");
+                assert_eq!(without_nulls(&typed[key]), without_nulls(stored), "{key} in {text}");
             }
             events += 1;
         }

@@ -62,15 +62,16 @@ pub fn room(world: &World) -> Option<Entry> {
 /// Whether an action changes only one relation between its robot and things. A household's robot is at several at once.
 fn is_move(action: &Action) -> bool {
     let robot = action.params.first().map(|robot| Term::Variable(robot.name.clone()));
-    let mut changed = BTreeSet::new();
+    let (mut changed, mut arrives) = (BTreeSet::new(), false);
     for effect in action.effect.leaves() {
         let (Effect::Add(atom) | Effect::Delete(atom)) = effect else { continue };
         if atom.args.len() != 2 || atom.args.first() != robot.as_ref() {
             return false;
         }
         changed.insert(&atom.predicate);
+        arrives |= matches!(effect, Effect::Add(_));
     }
-    changed.len() == 1
+    arrives && changed.len() == 1
 }
 
 fn floor(setup: &WorldSetup) -> Room {

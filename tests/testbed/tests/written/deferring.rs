@@ -105,7 +105,8 @@ fn a_job_that_is_declined_or_deferred_for_ever_is_unreached_and_the_others_are_d
             (&json!("gave_up"), &json!([goal])),
             "{result}"
         );
-        assert!(result["reason"].as_str().unwrap().contains(&format!("{said} {goal}")), "{result}");
+        let reason = result["reason"].as_str().unwrap();
+        assert!(reason.starts_with("work shop-j2 was given up") && reason.contains(said), "{result}");
         let offers =
             dispatcher.offered.lock().unwrap().iter().filter(|(offered, _)| *offered == goal).count();
         assert_eq!(offers == 1, withheld == Withheld::Declined);

@@ -12,22 +12,10 @@ use lamma_schedule::Matching;
 
 use super::discourse::Walk;
 use super::group::{Count, Group, listed};
-use super::mission::{Clause, Mission};
+use super::mission::{Clause, Crew, Mission};
 use super::scope::Goal;
 use super::world::World;
 use crate::world::effects::{achievers, literals};
-
-/// Robots of which each is to take part.
-#[derive(Clone)]
-pub struct Crew {
-    robots: Vec<Name>,
-    /// They are named one by one.
-    is_named: bool,
-    /// Each takes part in every goal, and not just in one.
-    is_for_every_goal: bool,
-    /// The clauses whose goals are theirs, unless these name other robots.
-    clauses: Range<usize>,
-}
 
 /// By seat, the indices of the robots that can take it.
 type Seats = Vec<Vec<usize>>;

@@ -86,7 +86,7 @@ pub struct Mission {
     pub earliest: Option<f64>,
     pub crew: Option<Vec<Name>>,
     /// The groups of robots of which each is to take part.
-    pub crews: Vec<super::crews::Crew>,
+    pub crews: Vec<Crew>,
     /// Phrases that have to be taken up by a clause.
     pub topics: Vec<(String, Vec<Name>)>,
     pub remarks: Vec<Remark>,
@@ -102,6 +102,18 @@ pub struct Mission {
     pub parts: Vec<super::part::Part>,
     /// The bytes and the time of each deadline.
     pub times: Vec<(Range<usize>, f64)>,
+}
+
+/// Robots of which each is to take part.
+#[derive(Clone)]
+pub struct Crew {
+    pub robots: Vec<Name>,
+    /// They are named one by one.
+    pub is_named: bool,
+    /// Each takes part in every goal, and not just in one.
+    pub is_for_every_goal: bool,
+    /// The clauses whose goals are theirs, unless these name other robots.
+    pub clauses: Range<usize>,
 }
 
 impl Clause {
