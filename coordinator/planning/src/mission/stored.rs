@@ -63,13 +63,14 @@ impl<'de> Deserialize<'de> for MissionSpec {
         }
         let mut mission =
             MissionSpec { subgoals, goal, assumptions, bans: Vec::new(), preferences: Vec::new(), extent };
+        let mut carried = Vec::new();
         for ban in bans {
             match carried_constraint(&ban) {
-                Some(constraint) => constraint.add_to(&mut mission),
+                Some(constraint) => carried.push(constraint),
                 None => mission.bans.push(Ban::Action(ban)),
             }
         }
-        constraints.into_iter().for_each(|constraint| constraint.add_to(&mut mission));
+        carried.into_iter().chain(constraints).for_each(|constraint| constraint.add_to(&mut mission));
         Ok(mission)
     }
 }
@@ -114,7 +115,7 @@ mod tests {
         let mission: MissionSpec = serde_json::from_value(old).unwrap();
         let kinds = mission.bans.iter().map(|ban| [ban.is_deadline(), ban.invariant().is_some()]);
         let kinds = Vec::from_iter(kinds.map(|kind| kind.iter().position(|&is| is)));
-        assert_eq!(kinds, [Some(0), Some(1), None]);
+        assert_eq!(kinds, [None, Some(0), Some(1)]);
         assert_eq!(mission.preferences.len(), 1);
         let new = json!(mission);
         assert_eq!(new["bans"], json!([bans[3]]));

@@ -7,7 +7,6 @@ use lamma_protocol::record::{Applied, Entry, Line};
 
 use super::gaps::{self, Unrecorded};
 use super::grip::HOLDING;
-use crate::account::words;
 use crate::fault::sweep::Course;
 use crate::record::LogReader;
 
@@ -95,8 +94,8 @@ impl RunLog {
     pub fn handled(&self) -> Vec<String> {
         let mut things = Vec::new();
         for fact in self.applied().flat_map(|step| &step.change.added) {
-            if let (HOLDING, args) = words(fact) {
-                things.extend(args.last().map(ToString::to_string));
+            if let [HOLDING, .., thing] = Vec::from_iter(fact.trim_matches(['(', ')']).split(' '))[..] {
+                things.push(thing.to_owned());
             }
         }
         things
