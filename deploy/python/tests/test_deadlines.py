@@ -70,7 +70,7 @@ def test_overload_is_reported_before_the_time_limit():
     })
     result = run()
     assert result["outcome"] in SHORT_OF_TIME and not steps(result)
-    for words in "treat victim", "400", "reward", "--best-effort":
+    for words in "treat victim", "6 min 40 s", "reward", "--best-effort":
         assert words in result["reason"]
 
 

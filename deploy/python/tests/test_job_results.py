@@ -55,13 +55,13 @@ def test_a_result_lists_its_jobs_and_measures_them():
     assert "2 of 3 jobs" in repr(result)
 
 
-def test_the_text_counts_jobs_only_where_that_tells_something():
+def test_a_sites_text_counts_jobs_and_no_facts():
     site = copy.deepcopy(WARD)
     site["jobs"] |= {f"treat victim{n}": {"at": "left", "takes": 5, "deadline": 20, "reward": 0.1} for n in range(4, 10)}
     text = printed("run", "--world", lamma.write_world(site, "ward"), *QUICK)
     assert "2 of 9 jobs, reward 17 of 20.6\n" in text and "skipped: treat victim1" in text and "and 3 more" in text
-    assert "0 of 0 facts" not in text
-    assert "2 of 2 jobs" not in printed("run", "--world", lamma.write_world(YARD, "yard"), *QUICK)
+    complete = printed("run", "--world", lamma.write_world(YARD, "yard"), *QUICK)
+    assert "2 of 2 jobs" in complete and "facts" not in text + complete and "metric" not in text
 
 
 def test_a_skipped_job_is_no_unreached_goal():

@@ -109,7 +109,7 @@ def test_an_executor_is_not_asked_for_a_step_that_would_end_too_late(tmp_path):
     usual = "--run-dir", tmp_path / "run", "--format=json", f"--executor={serve(executor, tmp_path / 'robot.sock')}"
     [job] = json.loads(lamma("run", "--world", generate(site, tmp_path), *usual).stdout)["jobs"]
     assert (job["state"], washed) == ("missed", [])
-    assert "deadline of 600 s" in job["reason"]
+    assert "deadline of 10 min" in job["reason"]
 
 
 def test_an_exported_task_keeps_the_final_places(tmp_path):

@@ -167,7 +167,9 @@ class Measures(Experimenting):
         (row,) = rows("out/runs.csv")
         result = json.loads(self.ok("run", "--world=w", "--arrivals=at 5 20", "--run-dir=one", *QUICK))
         measures = dict(result["measures"])
-        self.assertEqual((measures["service_time"], measures.pop("service_time_max"), measures["travel"]), (5.5, 6, 5))
+        waits = [job["end"] - job["arrived"] for job in result["jobs"]]
+        self.assertEqual((len(waits), waits[0], measures.pop("service_time_max"), measures["travel"]), (4, 6, 6, 5))
+        self.assertEqual(measures["service_time"], sum(waits) / 4)
         self.assertEqual(measures, {key: float(row[key]) if row.get(key) else None for key in measures})
         self.assertEqual(json.loads(Path("one/result.json").read_text()), result)
         self.assertIn("mean time 5.5, longest 6", self.ok("run", "--world=w", "--arrivals=at 5 20", "--bus=inproc"))

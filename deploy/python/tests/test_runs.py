@@ -76,7 +76,7 @@ def test_tables_and_steps_are_data_frames():
 def test_an_infeasible_task_is_a_result_and_bad_input_an_exception():
     result = lamma.run(SOLAR, faults="kill crazyflie at time 1", options=QUICK)
     assert (result.ok, result.outcome, result.makespan) == (False, "infeasible", None)
-    with pytest.raises(lamma.LammaError, match="inspect"):
+    with pytest.raises(lamma.LammaError, match="its predecessor inspect panel4 was left out of the plan: crazyflie was lost"):
         result.check()
     with pytest.raises(lamma.LammaError, match=r"^job `dig hole1`: there is no place `lefft`; did you mean `left`\?$"):
         lamma.run(YARD | {"jobs": {"dig hole1": {"at": "lefft", "takes": 5}}})

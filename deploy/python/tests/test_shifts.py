@@ -20,7 +20,7 @@ def washing(*durations):
 def test_work_beyond_the_shifts_is_refused_with_its_name(tmp_path):
     result = run(washing(90, 190, 250), tmp_path)
     assert result["outcome"] == "gave_up"
-    assert "no schedule was found in which wash car2 ends within a robot's shift" in result["reason"]
+    assert result["reason"].startswith("wash car2 was not planned") and "within the shifts of day and night" in result["reason"]
 
 
 def test_a_crew_meets_where_its_members_shifts_overlap(tmp_path):

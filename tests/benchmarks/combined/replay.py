@@ -247,4 +247,4 @@ class Replay:
         robot.load.discard(item)
         self.lies[item] = robot.pose.place
         if self.jobs[f"carry {item}"].row["to"] == robot.pose.place:
-            self.done[f"carry {item}"] = time
+            self.done[f"carry {item}"] = self.progress[f"carry {item}"].end = time

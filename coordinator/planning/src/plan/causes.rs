@@ -8,6 +8,7 @@ use super::left_out::LeftOut;
 use super::lots::Lot;
 use super::model::Model;
 use super::prerequisites::{bindings_achieving, is_possible};
+use super::project::{Division, project_jobs};
 use super::task::DecomposedTask;
 use crate::jobs::index::{JobIndex, only_fact};
 use crate::jobs::{Cause, Reason, Wording};
@@ -35,7 +36,31 @@ impl DecomposedTask<'_> {
     /// A planner explains in the terms of the PDDL, which say nothing to a site's author.
     pub(crate) fn plainest(&self, lot: &Lot, cause: Cause) -> Cause {
         let is_planners = matches!(cause, Cause::Explained { .. }) && only_fact(&lot.goal).is_some();
-        if is_planners && self.request.jobs.is_site() { self.no_robot(lot, false) } else { cause }
+        if !is_planners || !self.request.jobs.is_site() {
+            return cause;
+        }
+        self.unmanned_predecessor(lot).unwrap_or_else(|| self.no_robot(lot, false))
+    }
+
+    /// The cause for a job that has its robots, but follows one whose robots are all lost or at the ends of their shifts.
+    fn unmanned_predecessor(&self, lot: &Lot) -> Option<Cause> {
+        let (request, model) = (self.request, self.model);
+        let is_unmanned = |lot: &Lot| {
+            let Some(fact) = only_fact(&lot.goal) else { return false };
+            let earliest_end = request.now + self.index().least_work(&fact, &request.state);
+            let has_time =
+                |member| self.index().shift_end(model.name(member)).is_none_or(|end| end > earliest_end);
+            !request
+                .available
+                .iter()
+                .any(|&member| has_time(member) && is_able(model, self.index(), member, &fact))
+        };
+        if is_unmanned(lot) {
+            return None;
+        }
+        let jobs = project_jobs(model, &model.start, &request.subgoals, vec![lot.clone()], Division::All);
+        let first = jobs.iter().map(|job| &job.lot).find(|lot| is_unmanned(lot))?;
+        Some(Cause::Predecessor { name: self.job_name(first), cause: Box::new(self.no_robot(first, false)) })
     }
 
     /// The cause for a lot that is a final place, which replaces those that are meant for jobs. `None` for another lot, and where
