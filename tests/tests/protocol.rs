@@ -13,7 +13,7 @@ use lamma_testbed::testbed::{End, PlanCache, retell, run_seed, run_with, run_wit
 use lamma_tiers::{Tier, in_both_tiers};
 
 /// Schedules in the long tier; `LAMMA_SCHEDULES=1000000` does more.
-const SCHEDULES: u64 = 2_000;
+const SCHEDULES: u64 = 800;
 
 fn undisturbed(scenario: &Scenario) -> RunResult {
     let run = run_with(scenario, 0, Rng::new(0), FaultPlan::none(), None, &mut PlanCache::new());

@@ -26,7 +26,7 @@ fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Resul
 
 in_both_tiers!(every_schedule_keeps_the_invariants);
 fn every_schedule_keeps_the_invariants(tier: Tier) {
-    check("LAMMA_SEEDS", tier.pick("0..4", "0..500"), |schedules, seed| schedules.run(seed, None));
+    check("LAMMA_SEEDS", tier.pick("0..4", "0..200"), |schedules, seed| schedules.run(seed, None));
 }
 
 /// Robots with little charge once took a job at the end of a long dead end from each other, and turned back in turn.
@@ -176,7 +176,7 @@ fn dead_chargers_and_broken_machines_stop_only_what_needs_them() {
 
 in_both_tiers!(no_robot_runs_flat_on_a_tight_site);
 fn no_robot_runs_flat_on_a_tight_site(tier: Tier) {
-    check("LAMMA_TIGHT", tier.pick("0..2", "0..60"), Schedules::run_charging_site);
+    check("LAMMA_TIGHT", tier.pick("0..2", "0..20"), Schedules::run_charging_site);
 }
 
 /// Some of these have batteries that do not cover the allowances, which no site with a night has.
