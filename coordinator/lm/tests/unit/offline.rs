@@ -70,8 +70,7 @@ in_both_tiers!(anything_is_survived);
 /// Whatever is said, and whatever the network makes of it, there is an answer about things that are there. `INPUTS`
 /// says how many are tried.
 fn anything_is_survived(tier: Tier) {
-    let count: usize =
-        std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(tier.pick(4, 400));
+    let count: usize = std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(tier.pick(4, 400));
     std::thread::scope(|scope| {
         for seed in [1, 2] {
             scope.spawn(move || survive(count.div_ceil(2), seed));

@@ -99,11 +99,15 @@ impl Coordinator {
         self.mission.found.extend(found.iter().map(|&subgoal| (subgoal, now)));
         let new = due.into_iter().map(|(_, subgoal)| subgoal).chain(found).filter(|&it| self.has_arrived(it));
         for (time, subgoal) in BTreeSet::from_iter(new.map(|subgoal| (self.arrival_time(subgoal), subgoal))) {
-            let verb = if self.mission.found.get(&subgoal) == Some(&time) { "is found" } else { "arrives" };
+            let is_found = self.mission.found.get(&subgoal) == Some(&time);
+            let (verb, plural) = if is_found { ("is found", "are found") } else { ("arrives", "arrive") };
             let Subgoal { id, goal, .. } = &self.subgoals()[subgoal];
             let time = time.units();
             let text = match self.site_jobs_of(goal) {
-                Some(names) => format!("{names} {verb} at {}", self.wording().moment(time)),
+                Some(names) => {
+                    let verb = if goal.conjuncts().len() > 1 { plural } else { verb };
+                    format!("{names} {verb} at {}", self.wording().moment(time))
+                }
                 None => format!("{id} {verb} at time {time}: {goal}"),
             };
             self.write(Entry::Arrived { time, subtask: id.clone(), goal: goal.to_string() });

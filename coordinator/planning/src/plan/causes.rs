@@ -1,6 +1,6 @@
 //! The causes for which a task's lots are left out, as far as they follow from its robots.
 
-use lamma_pddl::ast::{Action, Condition, GroundAtom};
+use lamma_pddl::ast::{Action, Condition, Decimal, GroundAtom, NumericExpr};
 use lamma_pddl::{Name, substitute};
 use lamma_protocol::timing::Rounding;
 
@@ -138,13 +138,14 @@ fn can_pick_up(model: &Model, member: usize, load: &Name) -> bool {
         for position in 1..action.params.len() {
             let mut values = vec![None; action.params.len()];
             (values[0], values[position]) = (Some(robot.clone()), Some(load.clone()));
-            let is_too_heavy = |condition: &Condition| {
+            let holds = |condition: &Condition| {
                 let bound = substitute(condition, &action.params[0].name, robot);
                 let bound = substitute(&bound, &action.params[position].name, load);
-                let Ok(mut ground) = model.interpreter.ground_condition(&bound) else { return false };
+                let Ok(mut ground) = model.interpreter.ground_condition(&bound) else { return true };
                 model.statics().fold(&mut ground);
-                !model.interpreter.holds(&model.start, &ground)
+                model.interpreter.holds(&model.start, &ground)
             };
+            let is_too_heavy = |limit: &Condition| !holds(limit) && !holds(&when_empty(model, limit));
             let mut limits = action.precondition.conjuncts();
             limits.retain(|condition| matches!(condition, Condition::Compare(..)));
             if is_possible(model, action, &values) && !limits.into_iter().any(is_too_heavy) {
@@ -153,4 +154,15 @@ fn can_pick_up(model: &Model, member: usize, load: &Name) -> bool {
         }
     }
     false
+}
+
+/// A limit with 0 for each number that changes, such as the weight that a robot carries now.
+fn when_empty(model: &Model, limit: &Condition) -> Condition {
+    let Condition::Compare(comparison, left, right) = limit else { return limit.clone() };
+    let [left, right] = [left, right].map(|side| {
+        side.substitute(&|term| {
+            model.changing.contains(&term.function).then(|| NumericExpr::Number(Decimal("0".into())))
+        })
+    });
+    Condition::Compare(*comparison, left, right)
 }

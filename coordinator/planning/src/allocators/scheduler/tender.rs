@@ -25,6 +25,7 @@ use super::setting_down::set_loads_down;
 use crate::allocators::report::{Report, ScheduleReport, Shape};
 use crate::bidding::exchange::Stage;
 use crate::bidding::market::{BidRecord, Market};
+use crate::jobs::Cause;
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Tooling,
     Unfit, Whereabouts, crew_actions, crews, fit_alone, solve, tolerated_states, unplanned_setup,
@@ -195,7 +196,9 @@ async fn award(
     }
     for &job in &solution.stuck {
         let unfit = || LeftOut::new(market.task.does_not_fit(&goals[job].lot, false), false);
-        given_up.insert(&goals[job].lot, reasons.remove(&job).unwrap_or_else(unfit));
+        // The jobs after it inherit this reason, and they do need it.
+        let reason = reasons.remove(&job).filter(|reason| reason.cause != Cause::Needless);
+        given_up.insert(&goals[job].lot, reason.unwrap_or_else(unfit));
     }
     if !solution.stuck.is_empty() {
         return Ok(Awarded::NotYet);
@@ -422,7 +425,9 @@ impl<'a, 'm> Tender<'a, 'm> {
                 && request.jobs.find(&goal.lot.goal).is_none_or(|it| !request.given_up.contains(&it))
         };
         let new = Vec::from_iter(solution.left_out.iter().copied().filter(is_news));
-        let fits_alone = fit_alone(catalogue, frame, &new);
+        let mut fits_alone = fit_alone(catalogue, frame, &new);
+        // That search gives every job up first, which it cannot do with a load on board.
+        fits_alone.retain(|&job, fits| *fits || catalogue.carriers[job].is_none());
         let mut reasons =
             Reasons { market, catalogue, given_up, without_time, unfit, open, fits_alone, proofs: 0 };
         explained.into_iter().filter_map(|job| Some((job, reasons.of(job)?))).collect()
