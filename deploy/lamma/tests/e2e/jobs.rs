@@ -148,6 +148,24 @@ fn a_missed_final_place_is_explained_by_the_shift() {
 }
 
 #[test]
+fn a_robot_that_cannot_get_home_costs_no_other_job() {
+    let job = |at: &str| json!({"at": at, "reward": 5});
+    let folder = site(&json!({
+        "places": {"home": [0, 0], "ward": [100, 0], "hall": [0, 30]},
+        "kinds": {"nurse": {}, "cleaner": {"skills": ["mop"]}},
+        "robots": {
+            "nina": {"kind": "nurse", "at": "ward", "end": "home", "shift": [0, 110]},
+            "carl": {"kind": "cleaner", "at": "home"},
+        },
+        "work": {"mop": {"takes": 20}},
+        "jobs": {"mop floor1": job("hall"), "mop floor2": job("home"), "mop floor3": job("ward")},
+    }));
+    let result = run(&folder, &["--fault", "pause nina at time 5 for 20"]);
+    assert!(rows(&result).iter().all(|row| row["state"] == "done"), "{result}");
+    assert!(result["reason"].as_str().unwrap().contains("nina to its final place home"), "{result}");
+}
+
+#[test]
 #[ignore = "long"]
 fn a_reason_names_the_fault_and_not_the_last_repair() {
     let folder = Folder::new("jobs");

@@ -176,6 +176,7 @@ async fn award(
     let has_only_plain_jobs =
         setup.is_none() && analysis.map.vehicles.is_empty() && tender.catalogue.has_only_plain_jobs();
     let mut frame = tender.frame(lots, ending)?;
+    let missed_ends = tender.missed_final_places(ending, &frame);
     tender.market.assign_jobs(&mut tender.catalogue, lots, &frame.deadlines);
     let mut notes = Vec::new();
     if analysis.is_project {
@@ -228,7 +229,8 @@ async fn award(
     }
     market.leave_out_withheld(lots);
     market.task.notes.extend(notes);
-    let mut passed_over = BTreeSet::new();
+    let mut passed_over = BTreeSet::from_iter(missed_ends.iter().map(|(lot, _)| *lot));
+    market.task.left_out.extend(missed_ends);
     for (job, reason) in reasons {
         // An implied job that has no lot of its own is missed only through the jobs after it.
         if !goals[job].lot.is_implied || market.task.lots[lots[job]].is_implied {
@@ -425,9 +427,7 @@ impl<'a, 'm> Tender<'a, 'm> {
                 && request.jobs.find(&goal.lot.goal).is_none_or(|it| !request.given_up.contains(&it))
         };
         let new = Vec::from_iter(solution.left_out.iter().copied().filter(is_news));
-        let mut fits_alone = fit_alone(catalogue, frame, &new);
-        // That search gives every job up first, which it cannot do with a load on board.
-        fits_alone.retain(|&job, fits| *fits || catalogue.carriers[job].is_none());
+        let fits_alone = fit_alone(catalogue, frame, &new);
         let mut reasons =
             Reasons { market, catalogue, given_up, without_time, unfit, open, fits_alone, proofs: 0 };
         explained.into_iter().filter_map(|job| Some((job, reasons.of(job)?))).collect()
@@ -771,6 +771,24 @@ impl<'a, 'm> Tender<'a, 'm> {
             is_assigned: request.allocator.is_some(),
             turns: Vec::new(),
         })
+    }
+
+    /// The final places that their robots cannot reach within their shifts. Another allocator would try them all the same,
+    /// and its invalid step would cost the whole schedule.
+    fn missed_final_places(&mut self, ending: &[usize], frame: &Frame) -> Vec<(usize, LeftOut)> {
+        let (task, mut missed) = (&self.market.task, Vec::new());
+        for &lot in ending.iter().filter(|_| task.request.scope == Scope::BestEffort) {
+            let Some(cause @ Cause::FinalPlace { shift_end: Some(_), .. }) =
+                task.missed_final_place(&task.lots[lot])
+            else {
+                continue;
+            };
+            let mut ends = self.catalogue.analysis.ends(&task.lots[lot]);
+            if ends.any(|(robot, place)| !self.catalogue.can_end_at(robot, place, frame.ready[robot])) {
+                missed.push((lot, LeftOut::new(cause, false)));
+            }
+        }
+        missed
     }
 
     /// Asks the winners to plan their own parts: each subjob of a centrally planned job, and the first subjob or
