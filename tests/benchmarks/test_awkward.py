@@ -16,7 +16,7 @@ from awkward.timeline import Timeline
 from combined.cases import Case
 
 # Quick runs that leave jobs undone for different reasons.
-SEEDS = [*(("storm", seed) for seed in (2, 5, 10, 14, 18, 108)), *(("day", seed) for seed in (1, 5, 7))]
+SEEDS = [*(("storm", seed) for seed in (2, 5, 10, 14, 18, 61, 108)), *(("day", seed) for seed in (1, 5, 7))]
 
 
 @pytest.mark.parametrize(("family", "seed"), SEEDS)

@@ -20,12 +20,16 @@ const MOST_PROOFS: usize = 2;
 
 /// The jobs that are known to be too late, by their goals.
 #[derive(Default)]
-pub(super) struct GivenUp(BTreeMap<Condition, LeftOut>);
+pub(super) struct GivenUp {
+    reasons: BTreeMap<Condition, LeftOut>,
+    /// The first reasons of the jobs that are tried again, now that their loads are put down.
+    reopened: BTreeMap<Condition, LeftOut>,
+}
 
 impl GivenUp {
     /// Marks the jobs that are given up, and those whose deadlines leave no time for their work.
     pub fn mark(&mut self, market: &Market<'_>, goals: &mut [Goal]) {
-        if market.model.timing.literals.is_empty() && self.0.is_empty() {
+        if market.model.timing.literals.is_empty() && self.reasons.is_empty() {
             return;
         }
         for goal in goals {
@@ -37,15 +41,15 @@ impl GivenUp {
     }
 
     pub fn insert(&mut self, lot: &Lot, reason: LeftOut) {
-        self.0.entry(lot.goal.clone()).or_insert(reason);
+        self.reasons.entry(lot.goal.clone()).or_insert(reason);
     }
 
-    pub fn remove(&mut self, lot: &Lot) {
-        self.0.remove(&lot.goal);
+    pub fn reopen(&mut self, lot: &Lot) {
+        self.reopened.extend(self.reasons.remove_entry(&lot.goal));
     }
 
     fn get(&self, lot: &Lot) -> Option<&LeftOut> {
-        self.0.get(&lot.goal)
+        self.reasons.get(&lot.goal)
     }
 }
 
@@ -103,6 +107,10 @@ impl Reasons<'_, '_, '_> {
     /// A job's own reason. It is not optional if a required job comes after it.
     fn own(&mut self, job: JobId, is_optional: bool) -> Option<LeftOut> {
         let (task, goal) = (&self.market.task, &self.catalogue.goals[job]);
+        // Putting the load down has taken time, which was not why the job was given up.
+        if let Some(first) = self.given_up.reopened.get(&goal.lot.goal) {
+            return Some(first.clone());
+        }
         let has_steps = self.catalogue.has_recipe(job) || self.without_time.contains(&job);
         // No other allocator would find a crew, and their plans for the other jobs are worse.
         if !has_steps && task.request.scope == Scope::BestEffort && self.catalogue.needs_crew(job) {

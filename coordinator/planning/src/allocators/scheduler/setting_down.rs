@@ -30,7 +30,7 @@ pub(super) fn set_loads_down<'l>(
         let Some(load) = market.task.index().load(&fact) else { continue };
         let Some(trial) = setting_down(market, &fact, load) else { continue };
         if market.task.deadline(lot).is_none() {
-            given_up.remove(lot);
+            given_up.reopen(lot);
         }
         market.draft.append(trial);
     }
