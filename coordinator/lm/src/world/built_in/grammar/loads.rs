@@ -141,7 +141,7 @@ impl World<'_> {
             Term::Constant(object) if object != load => Some(object),
             _ => None,
         });
-        Some((load, only(others)?)).filter(|_| !self.is_robot(load) && !self.vocabulary.is_household())
+        (!self.is_robot(load) && !self.vocabulary.is_household()).then_some((load, only(others)?))
     }
 
     /// The actions that leave a load at a place, by whichever predicate the domain says so.
