@@ -172,7 +172,7 @@ class Measures(Experimenting):
         self.assertEqual(measures["service_time"], sum(waits) / 4)
         self.assertEqual(measures, {key: float(row[key]) if row.get(key) else None for key in measures})
         self.assertEqual(json.loads(Path("one/result.json").read_text()), result)
-        self.assertIn("mean time 5.5, longest 6", self.ok("run", "--world=w", "--arrivals=at 5 20", "--bus=inproc"))
+        self.assertIn("mean time 3.75, longest 6", self.ok("run", "--world=w", "--arrivals=at 5 20", "--bus=inproc"))
 
     def test_team_sizes_share_a_map_and_one_that_grows_is_reported(self):
         factors = "[factors]\nrobots = [2, 4]\nbus = 'inproc'\nno_improve = true"

@@ -169,7 +169,7 @@ fn a_kill_in_mid_step_has_its_time_and_an_older_log_gets_none_that_it_lacks() {
     assert_eq!(browser.text(".handovers li"), "wash panel3 went from husky to no other robot.");
     assert_eq!(browser.text("#totals"), "4 of 5 jobs done");
     assert_has(&browser.text("#undone"), &["missed wash panel3 was given up at 4 min 20 s: husky was lost"]);
-    assert_has(&browser.text("#awards"), &["spot: lacks the skill wash"]);
+    assert_has(&browser.text("#awards"), &["spot: lacks the skills inspect and wash"]);
     assert_has(&roster_at(&mut browser, 250.0), &["husky drive"]);
 
     // As releases without these times have written it.
