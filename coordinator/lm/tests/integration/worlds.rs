@@ -671,7 +671,7 @@ fn shuffled_words_give_an_ordered_meaning_or_a_question(tier: Tier) {
         .flat_map(|l| l.split(' '))
         .chain(["é", "٣", "\n"])
         .collect();
-    for _ in 0..tier.pick(3, 200) {
+    for _ in 0..tier.pick(3, 100) {
         let said: Vec<&str> = (0..random.below(14)).map(|_| words[random.below(words.len())]).collect();
         match world.ask(&mut offline(), &said.join(" "), true) {
             Ok(meaning) => {

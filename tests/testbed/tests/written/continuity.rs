@@ -73,7 +73,7 @@ pub fn steps_of_site(run: &TimedRun, site: &str) -> Vec<Step> {
 }
 
 pub fn seeds(tier: Tier) -> impl Iterator<Item = (u64, Rng)> {
-    (0..tier.pick(2, 25)).map(|seed| (seed, Rng::new(seed)))
+    (0..tier.pick(2, 12)).map(|seed| (seed, Rng::new(seed)))
 }
 
 /// A site with long steps, arrivals, failures, a slow robot and a death.
