@@ -179,7 +179,10 @@ impl Checks {
     /// Takes the result of a robot's check: the reason why it is stranded, or `None`.
     pub(crate) fn range_checked(&mut self, robots: &mut Robots, stranded: Option<String>) {
         let Some(Subject::Robot(agent)) = self.running.take() else { return };
-        robots.ranges.set(agent, stranded);
+        // It may have been recharged by hand while the check ran.
+        if stranded.is_none() || !robots.ranges.has_changed(agent) {
+            robots.ranges.set(agent, stranded);
+        }
     }
 }
 

@@ -61,6 +61,13 @@ impl Ranges {
         }
     }
 
+    /// Whether a robot's situation has changed since its last check began. Another check then follows.
+    pub(crate) fn has_changed(&self, agent: AgentId) -> bool {
+        !self.situations.contains_key(&agent)
+            || self.moved.contains(&agent)
+            || self.unchecked.contains(&agent)
+    }
+
     /// Takes the flat robots among those that the dispatcher `knows`. Says whether they are other ones than before.
     pub(crate) fn set_flat(
         &mut self,
