@@ -39,7 +39,11 @@ impl DecomposedTask<'_> {
         if !is_planners || !self.request.jobs.is_site() {
             return cause;
         }
-        self.unmanned_predecessor(lot).unwrap_or_else(|| self.no_robot(lot, false))
+        match self.unmanned_predecessor(lot).unwrap_or_else(|| self.no_robot(lot, false)) {
+            // With no robot missing, only a search has failed.
+            Cause::NoRobot { lost, shifts, .. } if lost.is_empty() && shifts.is_empty() => Cause::NoPlan,
+            cause => cause,
+        }
     }
 
     /// The cause for a job that has its robots, but follows one whose robots are all lost or at the ends of their shifts.
