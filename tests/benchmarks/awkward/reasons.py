@@ -64,7 +64,7 @@ def sentence(timeline: Timeline, text: str) -> Iterator[Claim]:
         yield Claim("no robot was left", not left, f"{sorted(left)} were left")
     elif text in ("no plan was found", NO_JOINT_PLAN):
         yield Claim("no plan existed", None)
-    elif text == "out of time while planning":
+    elif text in ("out of time while planning", "out of time while allocating"):
         is_cut = any(it["code"] == "cut-short" for it in timeline.run.result["deviations"])
         yield Claim("the time limit ended a search", is_cut, "the result has no such deviation")
     elif not re.fullmatch(r"and \d+ more", text):
