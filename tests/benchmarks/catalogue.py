@@ -161,6 +161,11 @@ BENCHMARKS = {
         lower=("ratio",),
         times=("CPU, s",),
     ),
+    "run-costs": Benchmark(
+        "arrivals, noise and a kill, as multiples of one plan's CPU time; `-- --reference PATH` names that plan's program",
+        f"{RECORDS}/run_costs.py",
+        times=("CPU, s",),
+    ),
     "records-encodings": Benchmark(
         "five of these sites in other PDDL encodings, beside the generated worlds",
         f"{RECORDS}/other_encodings.py",

@@ -24,7 +24,7 @@ def test_no_reason_of_a_run_is_false(family, seed, tmp_path):
     case = CASES[family](seed)
     trial.store(program.find(os.environ["LAMMA"]), case, tmp_path / "case")
     findings = verdict.about_reasons(verdict.check(trial.load(case, tmp_path / "case")))
-    assert [it for it in findings if it[0] not in codes.KNOWN_FAULTS] == []
+    assert findings == []
 
 
 def step(kind, text, start=0, end=0, epoch=1):
@@ -211,10 +211,10 @@ def test_a_job_is_not_given_up_before_its_object_arrives(time, is_false):
         (codes.UNREADABLE, CAR, AT_5 + "there is no time", {}),
         (codes.UNREADABLE, OUTCOME, TOO_FAR + "; there is no time", {}),
         *((codes.IN_PDDL, CAR, AT_5 + it, {}) for it in ("(washed car2)", "not in :init", "`wash`", "may-wash", "no aerials", "s3")),
-        (codes.APPOINTMENT, CAR, NOBODY, {CAR: {"earliest": 200, "deadline": 220}}),
-        (codes.LATE_ROBOT, CAR, WITHOUT_REWARDS, LOOSE | {"d1": {"shift": [0, 40], "end": "p2"}}),
+        (codes.FALSE, CAR, NOBODY, {CAR: {"earliest": 200, "deadline": 220}}),
+        (codes.FALSE, CAR, WITHOUT_REWARDS, LOOSE | {"d1": {"shift": [0, 40], "end": "p2"}}),
         # r1 cannot reach p2 within its shift, and only r1 can fetch the box in time.
-        (codes.HAND_OVER, BOX, BOX_ALONE, {
+        (codes.FALSE, BOX, BOX_ALONE, {
             "r1": {"shift": [0, 40]}, "r2": {"shift": [0, 1]}, "drone": {"payload": 1},
             "d1": {"at": "p1", "shift": [40, 999]}, BOX: {"from": "p0", "deadline": 145},
         }),
@@ -222,15 +222,15 @@ def test_a_job_is_not_given_up_before_its_object_arrives(time, is_false):
 )  # fmt: skip
 def test_a_finding_has_its_own_code(code, about, text, changes):
     found = dict(check(about, text, changes)[0])
-    assert code in found and codes.FALSE not in found
+    assert code in found and (code == codes.FALSE or codes.FALSE not in found)
 
 
-@pytest.mark.parametrize(("options", "code"), [([], "idle-robot"), (["--fault", "vary each by 30%"], codes.EARLY_FINISH)])
-def test_an_unused_early_finish_has_its_own_code(options, code):
+@pytest.mark.parametrize("options", [[], ["--fault", "vary each by 30%"]])
+def test_an_idle_robot_beside_a_job_that_fits_is_a_finding(options):
     account = {"end": 30, "robots": [{"name": "r1", "intervals": []}]}
     rows = [{"name": CAR, "state": "skipped", "arrived": 0, "reason": PREFERRED}]
     run = run_with({CAR: {"deadline": 145}}, {"outcome": "success", "jobs": rows, "account": account}, options=options)
-    assert [it for it, _ in idle.check(Timeline(Replay(run)))] == [code]
+    assert [it for it, _ in idle.check(Timeline(Replay(run)))] == ["idle-robot"]
 
 
 def test_times_and_lists_are_read():

@@ -49,16 +49,20 @@ impl ObservationError {
 
 /// The predicates and functions that can be observed: all that are not derived.
 #[derive(Debug)]
-pub(crate) struct Observable(Vec<Signature>);
+pub(crate) struct Observable {
+    signatures: Vec<Signature>,
+    relations: lamma_pddl::Relations,
+}
 
 impl Observable {
     pub fn of(domain: &Domain) -> Self {
         let basic = |p: &&Signature| !domain.axioms.iter().any(|axiom| axiom.head.name == p.name);
-        Observable(domain.predicates.iter().filter(basic).chain(&domain.functions).cloned().collect())
+        let signatures = domain.predicates.iter().filter(basic).chain(&domain.functions).cloned().collect();
+        Observable { signatures, relations: domain.relations.clone() }
     }
 
     pub fn has(&self, name: &Name) -> bool {
-        self.0.iter().any(|signature| signature.name == *name)
+        self.signatures.iter().any(|signature| signature.name == *name)
     }
 
     /// Reads literals and assignments. Of two statements about one fact, the later counts.
@@ -94,6 +98,12 @@ impl Observable {
             }
             GroundCondition::Literal(literal) => {
                 self.check(interpreter, &literal.atom)?;
+                if literal.holds && self.relations.would_overlook(&literal.atom.predicate, &literal.atom.args)
+                {
+                    return Err(
+                        "the order of a site's own jobs is fixed; change `after` in the site file".into()
+                    );
+                }
                 to.facts.insert(literal.atom, literal.holds);
             }
             GroundCondition::Compare(Comparison::Equal, GroundExpr::Value(term), value) => {
@@ -106,7 +116,7 @@ impl Observable {
     }
 
     fn check(&self, interpreter: &Interpreter, atom: &GroundAtom) -> Result<(), String> {
-        let signature = self.0.iter().find(|signature| signature.name == atom.predicate);
+        let signature = self.signatures.iter().find(|signature| signature.name == atom.predicate);
         let signature =
             signature.ok_or("it is a derived fact; observe the facts that it is derived from instead")?;
         for (param, arg) in signature.params.iter().zip(&atom.args) {

@@ -22,7 +22,7 @@ pub(super) struct Restrictions {
 
 impl Restrictions {
     /// Those of each graph. The graphs of their cases are numbered after these, in this order.
-    pub fn of(graphs: &[Graph]) -> Vec<Restrictions> {
+    pub fn of(graphs: &[std::sync::Arc<Graph>]) -> Vec<Restrictions> {
         let mut first_graph = graphs.len();
         let mut all = Vec::new();
         for graph in graphs {

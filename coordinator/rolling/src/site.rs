@@ -62,7 +62,7 @@ impl Site {
                 .iter()
                 .map(|graph| graph.battery.as_ref().map_or(0.0, Battery::full))
                 .collect(),
-            start_levels: map.graphs.iter().map(start_level).collect(),
+            start_levels: map.graphs.iter().map(|graph| start_level(graph)).collect(),
             robots: robots.collect(),
             restrictions: Restrictions::of(&map.graphs),
             last_set: Default::default(),

@@ -3,6 +3,7 @@
 //! Grounding, search, the plain interpreter, the printer and the checker share this and nothing else.
 
 use crate::name::Name;
+use crate::relation_index::Relations;
 
 /// A name with the types it may have. No type means `object`; several mean `(either …)`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -261,6 +262,8 @@ pub struct Domain {
     pub actions: Vec<Action>,
     /// Derived predicates.
     pub axioms: Vec<Axiom>,
+    /// What its quantifiers range over in one problem. Empty unless the problem's loader has entered it.
+    pub relations: Relations,
 }
 
 /// A fact or number that holds at the start.

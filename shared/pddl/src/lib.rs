@@ -28,6 +28,8 @@ pub mod name;
 mod pack;
 pub mod parse;
 mod print;
+mod relation_index;
+mod relations;
 mod render;
 mod rewrite;
 mod serde_text;
@@ -55,6 +57,8 @@ pub use parse::{
 pub use parse::{
     parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect, without_constraints,
 };
+pub use relation_index::Relations;
+pub use relations::{relations_of, selector};
 pub use sexpr::MAX_TOKENS;
 pub use source::Source;
 pub use timing::{TimedLiteral, TimedProblem, Timing};

@@ -34,6 +34,10 @@ pub struct Timing {
     pub overlapping_steps: bool,
     /// Whether the world says that a unit of time is a second.
     pub is_in_seconds: bool,
+    /// What has been added to each deadline for the gaps between steps. People are shown the deadlines without it.
+    pub gap_allowance: f64,
+    /// Whether some ways are longer than in the user's own description, so that no argument about time proves anything.
+    pub has_detours: bool,
 }
 
 impl Timing {

@@ -21,8 +21,8 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Domain, Init, NumericExpr, TypedName};
+use lamma_pddl::{Name, Relations};
 
 pub(crate) use condition::operate;
 pub use condition::{GroundCondition, GroundExpr, Unmet};
@@ -49,6 +49,7 @@ pub struct Interpreter {
     /// Each object with all types it is of.
     objects: BTreeMap<Name, Vec<Name>>,
     axioms: Axioms,
+    relations: Relations,
     travel: Option<Arc<Travel>>,
 }
 
@@ -67,6 +68,7 @@ impl Interpreter {
             types,
             objects,
             axioms: Axioms::named(&domain.axioms),
+            relations: domain.relations.clone(),
             travel: None,
         };
         interpreter.check_domain(domain)?;

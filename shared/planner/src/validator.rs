@@ -118,7 +118,8 @@ impl<'a> Validator<'a> {
         timing: &Timing,
         constraints: &'a TaskConstraints,
     ) -> Result<Self, InterpretError> {
-        let timed = TimedInterpreter::new(domain, &problem.objects, timing)?;
+        let relations = lamma_pddl::relations_of(domain, timing, &problem.objects, &problem.init);
+        let timed = TimedInterpreter::new(&Domain { relations, ..domain.clone() }, &problem.objects, timing)?;
         let start = timed.interpreter().initial(&problem.init)?;
         let mut monitors = Monitors::default();
         let first = Snapshot { interpreter: timed.interpreter(), state: &start, time: 0.0 };

@@ -176,7 +176,7 @@ impl Writer<'_> {
         let network = self.network;
         let leg = self.network.leg(self.at, to);
         self.at = resolve(to, self.at);
-        let Some(journey) = leg.journey else { return self.pass(Time::from(leg.time)) };
+        let Some(journey) = leg.journey else { return self.pass(leg.ticks()) };
         let journey = &network.journeys[journey.get() as usize - 1];
         for ride in &journey.rides {
             let tag = self.tag + FIRST_RIDE_TAG + self.rides % (TAGS - FIRST_RIDE_TAG);

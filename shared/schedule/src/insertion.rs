@@ -49,6 +49,13 @@ pub(crate) struct Insertion {
 }
 
 impl Insertion {
+    /// Whether the route that it has been applied to has the expected end. Gaps are only estimates around an operation that
+    /// is done anywhere.
+    pub(crate) fn has_predicted(&self, model: &Model<'_>, route: &Route) -> bool {
+        let is_anywhere = |&number: &usize| model.operations[number].spec.site == crate::ids::ANYWHERE;
+        route.outcome.end == self.outcome.end || route.operations.iter().any(is_anywhere)
+    }
+
     pub fn apply(&self, model: &Model<'_>, operations: &mut Vec<usize>) {
         let mode = &model.modes[self.mode];
         operations.splice(self.second..self.second, mode.split..mode.operations.end);

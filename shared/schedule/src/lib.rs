@@ -15,6 +15,7 @@ mod effort;
 mod events;
 mod ids;
 mod insertion;
+mod margin;
 mod matching;
 mod model;
 mod neighbourhood;
@@ -33,6 +34,7 @@ pub use effort::Effort;
 pub use events::Kind;
 pub use ids::{ANYWHERE, JobId, RobotId, Site};
 use lamma_roadmap::Random;
+pub use margin::{margin, typical_step};
 pub use matching::Matching;
 pub use problem::*;
 pub use schedule::{Activity, ActivityId, NoSchedule, Schedule};
@@ -41,7 +43,7 @@ use model::Model;
 
 /// The best schedule that is found, with the jobs that fit nowhere left out.
 pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
-    if project::is_project(problem) || project::is_overloaded(problem, effort) {
+    if is_searched_as_project(problem) || project::is_overloaded(problem, effort) {
         return project::solve(problem, effort);
     }
     let schedule = solve_independent(problem, effort)?;
@@ -55,6 +57,16 @@ pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedu
         return Ok(other);
     }
     Ok(schedule)
+}
+
+/// Whether [`Problem::repair`] and [`Problem::spread`] apply to a problem.
+pub fn is_searched_as_project(problem: &Problem) -> bool {
+    project::is_project(problem) || project::needs_margins(problem)
+}
+
+/// The robots that lack the time or the charge for the way to their ends, even without jobs. Empty if that is not known.
+pub fn cannot_finish(problem: &Problem) -> Vec<RobotId> {
+    project::cannot_finish(problem)
 }
 
 /// For each of these jobs: whether a schedule is found that has only it and the jobs before it. `None` if the problem has

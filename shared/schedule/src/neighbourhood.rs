@@ -272,7 +272,7 @@ impl<'a> Neighbourhood<'a> {
             load = load + operation.spec.load;
             tied = operation.spec.tied;
         }
-        let leg = |from, to| Time::from(model.network(robot).leg(from, to).time);
+        let leg = |from, to| model.network(robot).leg(from, to).ticks();
         let next = before.map_or(spec.end, |op| model.operations[op].spec.site);
         let work: Time = own.iter().map(|op| op.spec.duration).sum();
         let detour = leg(at, first.spec.site) + leg(last.spec.exit, next) - leg(at, next);

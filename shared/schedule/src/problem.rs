@@ -4,8 +4,8 @@ use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 
 /// A point in time or a duration, in ticks.
 pub type Time = i64;
-/// The latest time. A leg that is impossible takes longer than this.
-pub const NEVER: Time = u32::MAX as Time - 1;
+/// The latest time, over a century in milliseconds. A leg that is impossible takes longer than this.
+pub const NEVER: Time = 1 << 42;
 
 /// How many kinds of load a robot can have.
 pub const DIMENSIONS: usize = 4;
@@ -71,9 +71,26 @@ pub struct Problem {
     pub initial_first: bool,
     /// Whether the jobs of the initial routes may be moved, as far as that makes room for the other jobs.
     pub moves_initial: bool,
+    /// What becomes of the initial routes in a project.
+    pub repair: Repair,
+    /// The standard deviation of the steps' real durations, as a share of the planned ones.
+    pub spread: f64,
     /// Whether a schedule of independent jobs is then changed for less travel and earlier ends, at the same makespan. That
     /// is always done for a project.
     pub is_polished: bool,
+}
+
+/// How the search of a project treats the initial routes.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub enum Repair {
+    /// It only adds jobs to them.
+    #[default]
+    Extend,
+    /// It adds jobs, and then searches on from there with this multiple of the default effort. Other jobs then move if that
+    /// saves a job, or if it `may_improve` the objective clearly.
+    Revise { factor: f64, may_improve: bool },
+    /// They are only where the search starts.
+    Restart,
 }
 
 /// A member of the team.
@@ -156,6 +173,8 @@ pub struct Job {
     pub after: Vec<JobId>,
     /// The jobs whose first operations come before its own, if they are done at all.
     pub follows: Vec<JobId>,
+    /// The least time between the end of the jobs before it and its start.
+    pub wait: Time,
     /// What leaving it out costs.
     pub worth: Worth,
 }
@@ -350,6 +369,17 @@ pub struct Leg {
 impl Leg {
     /// There is no way.
     pub const IMPOSSIBLE: Leg = Leg { time: u32::MAX, cost: 0.0, energy: 0.0, journey: None };
+
+    #[inline]
+    pub(crate) fn ticks(&self) -> Time {
+        widened(self.time)
+    }
+}
+
+/// The time of a leg, beyond [`NEVER`] if it is impossible.
+#[inline]
+pub(crate) fn widened(time: u32) -> Time {
+    if time == Leg::IMPOSSIBLE.time { NEVER + 1 } else { time.into() }
 }
 
 /// A leg with shared vehicles, such as lifts.

@@ -37,7 +37,7 @@ impl Label {
         let leg = network.leg(self.at, to);
         let arrived = Label {
             at: resolve(to, self.at),
-            time: self.time + Time::from(leg.time),
+            time: self.time + leg.ticks(),
             cost: self.cost + f64::from(leg.cost),
             charge: self.charge - f64::from(leg.energy),
             last: self.last,
@@ -81,7 +81,7 @@ pub(crate) fn reserve(problem: &Problem, robot: RobotId, at: Site) -> f64 {
 /// The energy of the way to the nearest charger.
 fn to_charger(network: &Network, at: Site) -> f64 {
     let legs = network.chargers.iter().map(|charger| network.leg(at, charger.site));
-    let energies = legs.filter(|leg| Time::from(leg.time) <= NEVER).map(|leg| f64::from(leg.energy));
+    let energies = legs.filter(|leg| leg.ticks() <= NEVER).map(|leg| f64::from(leg.energy));
     energies.min_by(f64::total_cmp).unwrap_or(0.0)
 }
 
@@ -212,7 +212,7 @@ impl Search<'_> {
         for (number, charger) in network.chargers.iter().enumerate() {
             let there = network.leg(from, charger.site);
             let onward = network.leg(resolve(charger.site, from), to);
-            self.detours.push((Time::from(there.time) + Time::from(onward.time), number));
+            self.detours.push((there.ticks() + onward.ticks(), number));
         }
         self.detours.sort_unstable();
     }

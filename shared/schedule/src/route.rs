@@ -29,7 +29,7 @@ impl Progress {
     pub fn travel(&mut self, network: &Network, to: Site) {
         let leg = network.leg(self.at, to);
         self.at = resolve(to, self.at);
-        self.time += Time::from(leg.time);
+        self.time += leg.ticks();
         self.cost += f64::from(leg.cost);
         self.energy += f64::from(leg.energy);
     }
@@ -108,7 +108,7 @@ impl Gap {
     #[inline]
     pub(crate) fn finish(&self, network: &Network, progress: &Progress) -> Option<Outcome> {
         let leg = network.leg(progress.at, self.next);
-        let arrival = progress.time + Time::from(leg.time);
+        let arrival = progress.time + leg.ticks();
         (arrival <= self.latest).then(|| Outcome {
             end: (arrival + self.duration).max(self.earliest_end),
             cost: progress.cost
@@ -175,7 +175,7 @@ impl Route {
             let operation = &model.operations[number].spec;
             let rest = self.gaps[at + 1];
             let leg = network.leg(rest.before.at, rest.next);
-            let span = operation.duration + Time::from(leg.time);
+            let span = operation.duration + leg.ticks();
             let gap = &mut self.gaps[at];
             gap.next = if operation.site == ANYWHERE { gap.before.at } else { operation.site };
             gap.latest = operation.latest.min(rest.latest - span);
@@ -183,7 +183,7 @@ impl Route {
             gap.earliest_end = rest.earliest_end.max(operation.earliest + gap.duration);
             gap.cost = operation.cost + f64::from(leg.cost) + rest.cost;
             gap.cost += operation.urgency * rest.before.time as f64;
-            gap.arrival = gap.before.time + Time::from(network.leg(gap.before.at, gap.next).time);
+            gap.arrival = gap.before.time + network.leg(gap.before.at, gap.next).ticks();
             gap.urgency = operation.urgency + rest.urgency;
             gap.most_load = operation.most_load.min(rest.most_load - operation.load);
         }

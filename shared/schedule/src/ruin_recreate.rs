@@ -468,6 +468,10 @@ impl<'a> Search<'a> {
             insertion.apply(self.model, &mut route.operations);
             self.inserter.work += UPDATE_WORK * route.operations.len() as u64;
             if route.update(self.model) {
+                debug_assert!(
+                    insertion.has_predicted(self.model, route),
+                    "a route ends as its price has predicted"
+                );
                 solution.robot_of[job] = Some(insertion.robot);
                 return Some(insertion.robot);
             }
@@ -531,5 +535,5 @@ fn distance(model: &Model<'_>, a: JobId, b: JobId) -> Time {
     let Some(&robot) = model.robots_of(mode).first() else { return NEVER };
     let [own, other] = [mode, other].map(|mode| &model.operations[model.modes[mode].operations.clone()]);
     let ends = [(&own[0], &other[0]), (&own[own.len() - 1], &other[other.len() - 1])];
-    ends.iter().map(|(a, b)| Time::from(model.network(robot).leg(a.spec.site, b.spec.site).time)).sum()
+    ends.iter().map(|(a, b)| model.network(robot).leg(a.spec.site, b.spec.site).ticks()).sum()
 }

@@ -139,9 +139,9 @@ fn notes(site: &Site, network: &Network) -> Vec<String> {
     if network.moves(true).is_some_and(|moves| !moves.is_straight) {
         notes.push("robots that fly follow `distances`, because the places have no coordinates".into());
     }
-    if moves().any(|moves| moves.is_straight && !moves.is_complete) {
+    if moves().any(|moves| moves.is_straight && moves.has_detours) {
         notes.push(format!(
-            "the site has more than {MOST_PLACES_WITH_ALL_PAIRS} places, so straight moves go by way of neighbouring places"
+            "the site uses more than {MOST_PLACES_WITH_ALL_PAIRS} places, so straight moves go by way of neighbouring places"
         ));
     }
     if let Some(stretch) = moves().find_map(|moves| moves.stretch) {

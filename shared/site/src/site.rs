@@ -31,6 +31,8 @@ pub(crate) struct Site {
     pub notes: Vec<String>,
     /// The user's rules that a drafted site does not express.
     pub left_out: Vec<String>,
+    /// What has been added to each deadline for the gaps between steps.
+    pub gap_allowance: f64,
 }
 
 pub(crate) struct Place {
@@ -105,6 +107,8 @@ pub(crate) struct Verb {
     pub by: Option<Crowd>,
     /// The verbs that come first on the same object.
     pub after: Vec<usize>,
+    /// For its jobs that state no `wait` of their own.
+    pub wait: Option<f64>,
     /// The skill of each robot that takes part.
     pub crew: Vec<String>,
     /// Whether one robot may stand for several entries of `crew`, as with `needs`.
@@ -141,6 +145,8 @@ pub(crate) struct Job {
     pub by: Option<Crowd>,
     /// The jobs that its own `after` names. Those that its verb implies are not listed.
     pub after: Vec<usize>,
+    /// The least time from the end of its predecessors to its start.
+    pub wait: Option<f64>,
     pub earliest: Option<f64>,
     pub deadline: Option<f64>,
     /// What makes it optional.
@@ -182,6 +188,13 @@ impl Takes {
     }
 }
 
+impl Job {
+    /// Whether it has a duration of 0, so that it fits into any window.
+    pub(crate) fn is_instant(&self) -> bool {
+        self.takes.shortest() <= SHORTEST_STEP
+    }
+}
+
 impl Verb {
     pub(crate) fn is_carry(&self) -> bool {
         self.label.key == CARRY
@@ -210,6 +223,28 @@ impl Site {
     /// Each robot with its kind.
     pub fn team(&self) -> impl Iterator<Item = (&Robot, &Kind)> {
         self.robots.iter().map(|robot| (robot, &self.kinds[robot.kind]))
+    }
+
+    /// The places at which a job's steps can be.
+    pub(crate) fn places_of(&self, job: &Job) -> Vec<usize> {
+        match self.objects[job.object].location {
+            Location::At(place) => vec![place],
+            Location::Station => self.verbs[job.verb].stations.clone(),
+            Location::Carried { from, to, .. } => vec![from, to],
+        }
+    }
+
+    /// The places of robots, jobs, racks and chargers.
+    pub(crate) fn used_places(&self) -> BTreeSet<usize> {
+        let mut used = BTreeSet::from_iter(self.jobs.iter().flat_map(|job| self.places_of(job)));
+        used.extend(self.robots.iter().flat_map(|robot| robot.end.into_iter().chain([robot.at])));
+        used.extend(self.tools.iter().map(|tool| tool.rack).chain(self.chargers.iter().copied()));
+        used
+    }
+
+    /// How many steps of work a job has.
+    pub(crate) fn steps_of(&self, job: &Job) -> u32 {
+        if matches!(self.objects[job.object].location, Location::Carried { .. }) { 2 } else { 1 }
     }
 
     /// For each job, those that must be done first.

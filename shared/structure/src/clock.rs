@@ -1,5 +1,7 @@
 //! The length of a tick, which follows the world's own times so that plans do not depend on their unit.
 
+use std::cell::LazyCell;
+
 use lamma_pddl::Timing;
 use lamma_pddl::ast::{ArithmeticOp, Domain, NumericExpr};
 use lamma_planner::WorldState;
@@ -8,8 +10,10 @@ use lamma_planner::WorldState;
 pub type Time = i64;
 /// Ticks in the greatest common divisor of a world's times, and in one unit of time at most.
 pub const TICKS: f64 = 1000.0;
-/// The most ticks of one step. A thousand such steps fit into the scheduler's horizon.
+/// The most ticks of a move. A thousand such moves fit into the 32 bits of a way.
 const LONGEST_STEP: f64 = 4e6;
+/// The most ticks of any other step, beyond which it counts like a move.
+const LONGEST_WORK: f64 = 1e11;
 /// Longer times are cut to this, so that sums of them do not overflow.
 const MOST_TICKS: f64 = 1e15;
 /// How many values of each operand of a sum or product are combined.
@@ -33,14 +37,18 @@ impl Clock {
     pub fn of(domain: &Domain, timing: &Timing, state: &WorldState, deadlines: &[f64]) -> Clock {
         // In a temporal domain, an action without a duration takes no time. In any other it takes one unit.
         let default = if timing.is_empty() { 1.0 } else { 0.0 };
-        let durations = domain.actions.iter().flat_map(|action| match &action.duration {
-            Some(duration) => values(duration, state),
-            None => vec![default],
-        });
-        Clock::for_times(
-            durations,
-            timing.literals.iter().map(|literal| literal.time).chain(deadlines.iter().copied()),
-        )
+        let mut points = Vec::from_iter(timing.literals.iter().map(|literal| literal.time));
+        points.extend(deadlines);
+        let (roles, mut durations) = (LazyCell::new(|| lamma_roles::Roles::of(domain)), Vec::new());
+        for action in &domain.actions {
+            for duration in action.duration.as_ref().map_or(vec![default], |it| values(it, state)) {
+                // Long work must not lengthen the tick, which stands for the gap between steps too.
+                let is_long_work = (LONGEST_STEP..LONGEST_WORK).contains(&(duration * TICKS))
+                    && !roles.moves().contains(&action.name);
+                if is_long_work { points.push(duration) } else { durations.push(duration) }
+            }
+        }
+        Clock::for_times(durations.into_iter(), points.into_iter())
     }
 
     /// The clock for steps of these durations, and for these points in time.

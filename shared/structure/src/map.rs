@@ -37,13 +37,13 @@ pub struct Map {
     pub room: BTreeMap<Place, (GroundAtom, u32)>,
     /// Sets of places with limited room.
     pub zones: Vec<Zone>,
-    /// One graph for each set of robots that move and recharge alike.
-    pub graphs: Vec<Graph>,
+    /// One graph for each set of robots that move and recharge alike. Copies of the map share them.
+    pub graphs: Vec<Arc<Graph>>,
     /// For each robot, its index into [`Map::graphs`].
     pub graph_of: Vec<usize>,
     /// For each robot, its place if it has one.
     pub starts: Vec<Option<Place>>,
-    /// For each robot: when it may move at all.
+    /// For each robot: the first tick at which it may set out, and the last at which a move may end, with its gap.
     pub shifts: Vec<Interval>,
     /// The shared vehicles.
     pub vehicles: Vec<Vehicle>,
@@ -75,6 +75,8 @@ pub struct Graph {
     pub(crate) poses: Arc<Poses>,
     /// The battery that the graph's robots use up.
     pub battery: Option<Battery>,
+    /// The anonymous literals that all moves require, such as being on shift.
+    pub(crate) gates: Vec<Literal>,
 }
 
 /// A move.
@@ -215,7 +217,7 @@ impl Map {
     /// The map without some edges.
     #[must_use]
     pub fn without(mut self, is_dropped: impl Fn(&Edge) -> bool) -> Map {
-        for graph in &mut self.graphs {
+        for graph in self.graphs.iter_mut().map(Arc::make_mut) {
             graph.edges.retain(|edge| !is_dropped(edge));
         }
         self.link();
@@ -230,7 +232,7 @@ impl Map {
     }
 
     pub(crate) fn link(&mut self) {
-        for graph in &mut self.graphs {
+        for graph in self.graphs.iter_mut().map(Arc::make_mut) {
             graph.incoming = vec![Vec::new(); self.places.len()];
             for (at, edge) in graph.edges.iter().enumerate() {
                 graph.incoming[edge.to].push(at);

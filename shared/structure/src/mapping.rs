@@ -30,14 +30,14 @@ use crate::reserves::{add_turns, reserves};
 use crate::roles::Roles;
 use crate::turns::{Grounding, Poses};
 use crate::unfit::Unfit;
-use crate::windows::{Interval, Windows};
+use crate::windows::Windows;
 use crate::world::{Robot, World, anonymous, personal, requirements};
 use crate::zones::{Borders, Change};
 
 /// The most instances of one move action.
 const MOST_EDGES: usize = 2_000_000;
 /// The set-up time of a vehicle that cannot come.
-const NO_SETUP: Time = 1 << 32;
+const NO_SETUP: Time = 1 << 43;
 
 impl Map {
     /// The map of a world.
@@ -49,7 +49,7 @@ impl Map {
             let map = Mapper::new(world, windows, objective, roles).map()?;
             // If no robot can ever come back to a position, these positions are stages of its work and not places. So
             // other predicates are tried.
-            if !map.roles.positions.is_empty() && !map.graphs.iter().any(has_cycle) {
+            if !map.roles.positions.is_empty() && !map.graphs.iter().any(|graph| has_cycle(graph)) {
                 excluded.extend(map.roles.positions.into_keys());
                 continue;
             }
@@ -119,11 +119,9 @@ impl<'a> Mapper<'a> {
         let simpler = if is_same { None } else { Interpreter::new(&domain, world.objects).ok() };
         let interpreter = simpler.as_ref().unwrap_or(world.interpreter);
         let (graph_of, representatives) = self.classes();
-        let mut everywhere = Vec::new();
         for robot in representatives {
-            let (graph, gates) = self.graph(&world.robots[robot], interpreter, &crowded)?;
-            self.map.graphs.push(graph);
-            everywhere.push(gates);
+            let graph = self.graph(&world.robots[robot], interpreter, &crowded)?;
+            self.map.graphs.push(graph.into());
         }
         for (&place, levels) in &self.levels {
             let Some(mut counter) = levels.keys().next().cloned() else { continue };
@@ -155,30 +153,13 @@ impl<'a> Mapper<'a> {
         self.map.link();
         for at in 0..self.map.graphs.len() {
             let reserves = reserves(&self.map, &self.map.graphs[at]);
-            if let Some(battery) = &mut self.map.graphs[at].battery {
+            if let Some(battery) = &mut Arc::make_mut(&mut self.map.graphs[at]).battery {
                 battery.reserves = reserves;
             }
         }
         self.map.zones = self.borders.zones(&self.map);
-        let shift = |(robot, &graph): (&Robot, &usize)| {
-            let gates = everywhere[graph]
-                .iter()
-                .map(|gate: &Literal| Literal { atom: personal(&gate.atom, &robot.name), ..*gate });
-            let open = gates.fold(vec![Interval::ALWAYS], |open, gate| {
-                let is_over = !self.windows.changes(&gate.atom)
-                    && world.state.facts.contains(&gate.atom) != gate.holds
-                    && world.timing.literals.iter().any(|timed| timed.atom == gate.atom)
-                    && !self.map.roles.can_make(&gate.atom.predicate, gate.holds);
-                if is_over { Vec::new() } else { Interval::intersect(&open, &self.windows.holding(&gate)) }
-            });
-            let hull = open
-                .first()
-                .zip(open.last())
-                .map(|(first, last)| Interval { from: first.from, until: last.until });
-            hull.unwrap_or(Interval { from: 0, until: 0 })
-        };
-        self.map.shifts = world.robots.iter().zip(&graph_of).map(shift).collect();
         self.map.graph_of = graph_of;
+        self.map.find_shifts(world, self.windows);
         Ok(self.map)
     }
 
@@ -231,13 +212,12 @@ impl<'a> Mapper<'a> {
         })
     }
 
-    /// A robot's graph, and the anonymous literals that all its moves require.
     fn graph(
         &mut self,
         robot: &Robot,
         interpreter: &Interpreter,
         crowded: &BTreeSet<Name>,
-    ) -> Result<(Graph, Vec<Literal>), Unfit> {
+    ) -> Result<Graph, Unfit> {
         let world = self.world;
         let roles = self.map.roles.clone();
         let enablers = Enablers::new(world, &roles, robot);
@@ -289,7 +269,14 @@ impl<'a> Mapper<'a> {
         self.ride_through_cabins(&mut gated, &enablers);
         let mut edges = self.passable(gated, &enablers);
         self.time_setups(&mut edges, &enablers);
-        Ok((Graph { edges, incoming: Vec::new(), enablers, poses: Arc::new(poses), battery }, everywhere))
+        Ok(Graph {
+            edges,
+            incoming: Vec::new(),
+            enablers,
+            poses: Arc::new(poses),
+            battery,
+            gates: everywhere,
+        })
     }
 
     fn note_missing(&mut self, number: GroundAtom) {

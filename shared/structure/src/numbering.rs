@@ -28,7 +28,7 @@ impl Map {
         for zone in &mut self.zones {
             zone.places = zone.places.iter().map(|&old| number[old]).collect();
         }
-        for graph in &mut self.graphs {
+        for graph in self.graphs.iter_mut().map(std::sync::Arc::make_mut) {
             for edge in &mut graph.edges {
                 edge.from = number[edge.from];
                 edge.to = number[edge.to];

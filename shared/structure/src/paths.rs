@@ -403,7 +403,11 @@ mod tests {
                 turns: [].into(),
             });
         }
-        Map { places: vec![GroundAtom::new("at", ["p"]); places], graphs: vec![graph], ..Map::default() }
+        Map {
+            places: vec![GroundAtom::new("at", ["p"]); places],
+            graphs: vec![graph.into()],
+            ..Map::default()
+        }
     }
 
     fn way(doubtful: impl IntoIterator<Item = usize>) -> Vec<usize> {
@@ -429,7 +433,7 @@ mod tests {
             let mut random = Random::new(seed);
             let lanes = Vec::from_iter((0..50).map(|_| (random.below(PLACES), random.below(PLACES))));
             let mut map = map_of(PLACES, &lanes);
-            for edge in &mut map.graphs[0].edges {
+            for edge in &mut std::sync::Arc::make_mut(&mut map.graphs[0]).edges {
                 edge.preparation = 2;
                 edge.cost = 0.1;
                 edge.energy = 0.7;
@@ -453,7 +457,10 @@ mod tests {
         let pairs = (0..side * side).flat_map(|place| [(place, place + 1), (place, place + side)]);
         let lanes = pairs.filter(|(_, other)| *other < side * side).flat_map(|(a, b)| [(a, b), (b, a)]);
         let mut map = map_of(side * side, &Vec::from_iter(lanes));
-        map.graphs[0].edges.iter_mut().for_each(|edge| edge.preparation = random.below(3) as Time);
+        std::sync::Arc::make_mut(&mut map.graphs[0])
+            .edges
+            .iter_mut()
+            .for_each(|edge| edge.preparation = random.below(3) as Time);
         let (mut paths, mut trees) = (Paths::new(&map, &Objective::default()), Trees::default());
         for _ in 0..40 {
             let [from, target] = [(); 2].map(|()| Place(random.below(side * side)));
@@ -472,7 +479,7 @@ mod tests {
     #[test]
     fn a_slow_edge_makes_a_way_with_more_moves_the_best() {
         let mut map = map_of(3, &[(0, 1), (1, 2), (0, 2)]);
-        map.graphs[0].edges[2].preparation = 5;
+        std::sync::Arc::make_mut(&mut map.graphs[0]).edges[2].preparation = 5;
         let mut paths = Paths::new(&map, &Objective::default());
         let time = paths.to(0, Place(2))(Place(0)).map(|way| way.time);
         assert_eq!(time, Some(2));

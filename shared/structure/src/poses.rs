@@ -240,12 +240,12 @@ impl Map {
     pub(crate) fn find_poses(&mut self, world: &World<'_>, objective: &Objective) -> Option<()> {
         let cells = self.cells();
         (0..self.graphs.len()).try_for_each(|number| {
-            let mut graph = std::mem::take(&mut self.graphs[number]);
+            let mut graph = std::sync::Arc::unwrap_or_clone(std::mem::take(&mut self.graphs[number]));
             let has_poses = !self.roles.postures.symbols.is_empty()
                 || graph.edges.iter().any(|edge| cells[edge.from] == cells[edge.to]);
             let found =
                 if has_poses { self.explore(world, objective, &cells, number, &mut graph) } else { Some(()) };
-            self.graphs[number] = graph;
+            self.graphs[number] = graph.into();
             found
         })
     }

@@ -26,7 +26,8 @@ pub(crate) fn add_turns(map: &mut Map) {
         let refills = map.graphs[graph].battery.iter().flat_map(|battery| &battery.refills);
         let chargers = refills.filter_map(|refill| map.place(refill.place.as_ref()?));
         let ways = Vec::from_iter(chargers.map(|charger| poses.least_charge(cells[charger.0], |_| 0.0)));
-        let reserves = map.graphs[graph].battery.iter_mut().flat_map(|battery| &mut battery.reserves);
+        let battery = &mut std::sync::Arc::make_mut(&mut map.graphs[graph]).battery;
+        let reserves = battery.iter_mut().flat_map(|battery| &mut battery.reserves);
         for (reserve, &cell) in reserves.zip(&cells).filter(|(reserve, _)| **reserve > 0.0) {
             let least = ways.iter().map(|way| way.at(cell, ANY_POSE)).fold(f64::INFINITY, f64::min);
             if least.is_finite() {

@@ -6,7 +6,7 @@ use lamma_pddl::ast::{Condition, GroundAtom, Term};
 use lamma_pddl::{Name, Timing};
 use lamma_planner::{GroundAction, Literal, WorldState};
 
-use crate::clock::{Clock, Time};
+use crate::clock::{Clock, TICKS, Time};
 use crate::schema::literal;
 use crate::world::{World, requirements};
 
@@ -42,11 +42,13 @@ impl Windows {
     /// Those of a task that is in this state at the time `now`.
     pub fn new(timing: &Timing, state: &WorldState, now: f64, clock: Clock) -> Self {
         let mut changes: BTreeMap<GroundAtom, (bool, Vec<(Time, bool)>)> = BTreeMap::new();
+        // A plan has whole thousandths, which a time under noise may lie between.
+        let start = (now * TICKS - 1e-6).ceil() / TICKS;
         for literal in timing.literals.iter().filter(|literal| literal.time >= now) {
             let entry = changes
                 .entry(literal.atom.clone())
                 .or_insert((state.facts.contains(&literal.atom), Vec::new()));
-            entry.1.push((clock.ticks(literal.time - now), literal.holds));
+            entry.1.push((clock.ticks(literal.time - start).max(0), literal.holds));
         }
         for (_, own) in changes.values_mut() {
             own.sort_by_key(|change| change.0);
@@ -117,8 +119,9 @@ impl Windows {
         };
         // The duration includes the tick that separates the step from the next.
         let end = duration - 1;
+        // An invariant need not hold at either end of its step.
         let phases: [(&Condition, Time, Time); 3] =
-            [(&durative.at_start, 0, 0), (&durative.over_all, 0, end - 1), (&durative.at_end, end, end)];
+            [(&durative.at_start, 0, 0), (&durative.over_all, 1, end - 1), (&durative.at_end, end, end)];
         for (condition, first, last) in phases {
             for (atom, holds) in condition.conjuncts().into_iter().filter_map(literal) {
                 let args = atom.args.iter().filter_map(object).collect();

@@ -51,6 +51,7 @@ pub(crate) fn vocabulary(
         constants: merged(files, |d| &d.constants, |c| &c.name, kind, narrow)?,
         predicates: merged(files, |d| &d.predicates, |p| &p.name, signature, widen)?,
         functions: merged(files, |d| &d.functions, |f| &f.name, signature, widen)?,
+        relations: Default::default(),
         axioms: merged(
             files,
             |d| &d.axioms,

@@ -6,6 +6,8 @@ storm   Most features at once, with several faults, noise, discovery and arrival
 day     Three robots with shifts of different lengths and final places, optional jobs, and noise as the only fault.
 meta    Variants of one site that must give the same result, or one that is not much worse.
 slots   One job is a fixed appointment, with and without 0.01 s to spare.
+spare   A day that fails under noise, again without its optional jobs.
+pause   A robot with a shift and a final place is paused, or else killed at the same time.
 procs   A storm on iceoryx2 and on Zenoh, and with kills of the coordinator and the simulator.
 
 The exit code is 1 if there is a finding.
@@ -30,11 +32,12 @@ from markdown import Table as Markdown
 
 from awkward import optimum, trial, verdict
 from awkward.cases import CASES
-from awkward.codes import ABOUT_REASONS, KNOWN_FAULTS
+from awkward.codes import ABOUT_REASONS
 from awkward.reasons import Verdicts
 from awkward.relations import RELATIONS
 
-SEEDS = ["tiny:0..60", "edge:0..72", "storm:0..100", "day:0..40", "meta:0..10", "slots:0..20", "procs:0..10"]
+SEEDS = ["tiny:0..60", "edge:0..72", "storm:0..100", "day:0..40", "meta:0..10"]
+SEEDS += ["slots:0..20", "spare:0..20", "pause:0..10", "procs:0..10"]
 # The generator does not avoid these, and lamma is right to refuse them.
 FAIR_REFUSALS = "cannot end before its deadline|may reveal it sooner"
 
@@ -84,10 +87,8 @@ class Campaign:
         counts = {kind: [self.verdicts[kind, holds] for holds in (True, False, None)] for kind in kinds}
         counts["all claims"] = [sum(row[column] for row in counts.values()) for column in range(3)]
         print(f"\n{Markdown(['claim', 'true', 'false', 'undecided'], [[kind, *map(str, row)] for kind, row in counts.items()])}\n")
-        for heading, is_known in ("Findings:", False), ("Findings that known faults explain:", True):
-            codes = [it for it in self.seeds_by_code if (it in KNOWN_FAULTS) == is_known]
-            print(heading, *(f"{it}: {' '.join(dict.fromkeys(self.seeds_by_code[it]))}" for it in codes), sep="\n    ")
-            print("" if codes else "    none\n", end="")
+        findings = [f"{code}: {' '.join(dict.fromkeys(seeds))}" for code, seeds in self.seeds_by_code.items()]
+        print("Findings:", *(findings or ["none"]), sep="\n    ")
         print("Summary:", ", ".join(f"{number} {what}" for what, number in self.tally.items()))
 
 

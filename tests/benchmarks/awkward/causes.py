@@ -4,10 +4,9 @@ import re
 from collections.abc import Callable, Iterator
 
 from awkward.claims import Claim, decided, losses, quote
-from awkward.codes import APPOINTMENT, FALSE, HAND_OVER, LATE_ROBOT
 from awkward.model import INF, Job
 from awkward.phrases import LOST, NAME, SHIFTS, TIME, Unreadable, robots_in, seconds
-from awkward.prospects import Prospects, Witness, is_appointment
+from awkward.prospects import Prospects
 from awkward.timeline import ROUNDING
 
 # "About": the rounding, the gaps, and the rounding of lanes.
@@ -22,17 +21,9 @@ def check(clause: str, job: Job, view: Prospects) -> Iterator[Claim]:
     raise Unreadable(clause)
 
 
-def code_of(job: Job, view: Prospects, witness: Witness | None) -> str:
-    """Of a false claim that the job was impossible."""
-    site = view.site
-    if any(is_appointment(site, site.jobs[it]) for it in site.closure([job.name]) - view.done.keys()):
-        return APPOINTMENT
-    return HAND_OVER if witness and witness.has_hand_over and any("reward" in it.row for it in site.jobs.values()) else FALSE
-
-
 def impossible(kind: str, job: Job, view: Prospects) -> Claim:
     witness = view.witness(job)
-    return Claim(kind, decided(proved=view.is_impossible(job), refuted=witness), str(witness), code_of(job, view, witness))
+    return Claim(kind, decided(proved=view.is_impossible(job), refuted=witness), str(witness))
 
 
 def not_found(job: Job, view: Prospects) -> Claim:
@@ -84,7 +75,7 @@ def too_far(job: Job, view: Prospects, kind: str, until: str, deadline: str) -> 
     found = [it for it in (view.witness(job), view.witness(job, keeps_deadline=False)) if it]
     sooner = next((it for it in found if it.end < end - SLACK), None)
     holds = decided(proved=view.bound(job) >= end - SLACK, refuted=sooner)
-    yield Claim("nobody could end it sooner", holds, str(sooner), code_of(job, view, sooner))
+    yield Claim("nobody could end it sooner", holds, str(sooner))
 
 
 def others_preferred(job: Job, view: Prospects, deadline: str | None) -> Iterator[Claim]:
@@ -145,7 +136,7 @@ def unexplained(job: Job, view: Prospects) -> Iterator[Claim]:
     """For the clauses that name no obstacle. They are findings if the obstacle is another robot's final place."""
     late = [] if job.is_required else view.late_robots()
     if late and (witness := view.witness(job)):
-        yield Claim("no schedule had room for it", False, f"only {late} could not get home; {witness}", LATE_ROBOT)
+        yield Claim("no schedule had room for it", False, f"only {late} could not get home; {witness}")
     else:
         yield not_found(job, view)
 

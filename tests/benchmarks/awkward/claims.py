@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from awkward.codes import FALSE
 from awkward.model import Job
 from awkward.phrases import robots_in, seconds
 from awkward.timeline import ROUNDING, Moment, Timeline
@@ -15,9 +14,8 @@ class Claim:
     kind: str
     # None if the checker cannot decide it.
     holds: bool | None
-    # What is the case instead, and the finding's code, if it does not hold.
+    # What is the case instead, if it does not hold.
     truth: str = ""
-    code: str = FALSE
 
 
 def decided(*, proved: object, refuted: object) -> bool | None:

@@ -5,11 +5,12 @@ from dataclasses import replace
 
 from combined.rules import Finding, Table
 
-from awkward.codes import APPOINTMENT, EARLY_FINISH, LATE_ROBOT
 from awkward.model import GAP, INF, Job
-from awkward.prospects import Prospects, is_appointment, with_leeway
+from awkward.prospects import with_leeway
 from awkward.schedules import Pose, Schedule, extensions, home
 from awkward.timeline import Timeline
+
+DEVIATIONS = 3.5
 
 
 def check(timeline: Timeline) -> Iterator[Finding]:
@@ -27,7 +28,7 @@ def check(timeline: Timeline) -> Iterator[Finding]:
             if time > end or run.is_silent("coordinator", time):
                 continue
             if who := witness(timeline, with_leeway(run.site, job), free_robots(timeline, idle, time, end)):
-                yield code_of(timeline, job, time), f"at {time:.3f}, {who} could have done {name} ({row['state']}: {row['reason']})"
+                yield "idle-robot", f"at {time:.3f}, {who} could have done {name} ({row['state']}: {row['reason']})"
                 break
 
 
@@ -48,17 +49,15 @@ def witness(timeline: Timeline, job: Job, poses: dict[str, Pose]) -> str | None:
     for step in extensions(site, job, start):
         if not step.ends_job and step.end < INF:
             step = next(extensions(site, job, replace(start, poses=step.moved)))
-        are_home = all(home(site, it, pose) + 0.05 < site.shift(it)[1] for it, pose in step.moved.items())
+        latest = {it: site.shift(it)[1] - margin_for_return(timeline, it, poses[it].time) for it in step.moved}
+        are_home = all(home(site, it, pose) + 0.05 < latest[it] for it, pose in step.moved.items())
         if step.end + 0.05 < job.deadline and are_home:
             return f"{'+'.join(step.moved)} (until {step.end:.1f})"
     return None
 
 
-def code_of(timeline: Timeline, job: Job, time: float) -> str:
-    if is_appointment(timeline.run.site, job):
-        return APPOINTMENT
-    last = timeline.last_moment(time)
-    if not job.is_required and Prospects(timeline, last).late_robots():
-        return LATE_ROBOT
-    # The team has not planned since the robot became free.
-    return EARLY_FINISH if timeline.run.varied() and last.time < time - 2 * GAP else "idle-robot"
+def margin_for_return(timeline: Timeline, robot: str, now: float) -> float:
+    """The most that docs/scheduling.md lets the planner keep before the end of a shift, for a robot with a final place."""
+    site, share = timeline.run.site, DEVIATIONS * timeline.run.spread()
+    closes = site.shift(robot)[1]
+    return (closes - now) * share / (1 + share) if "end" in site.robots[robot] and closes < INF else 0

@@ -11,6 +11,7 @@ from combined.rules import Table
 INF = math.inf
 # Dependent steps are this far apart.
 GAP = 0.001
+FEW_GAPS = 9
 EPS = 1e-4
 SHORTEST_LANE = 0.01
 

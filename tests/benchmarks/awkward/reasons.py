@@ -8,7 +8,7 @@ from combined.rules import Finding
 
 from awkward import sentences
 from awkward.claims import Claim, decided, losses
-from awkward.codes import IN_PDDL, MISSING, UNREADABLE
+from awkward.codes import FALSE, IN_PDDL, MISSING, UNREADABLE
 from awkward.phrases import NAME, TIME, Unreadable, jargon
 from awkward.timeline import ROUNDING, Timeline
 
@@ -40,7 +40,7 @@ def check(timeline: Timeline, verdicts: Verdicts) -> Iterator[Finding]:
                 for claim in part:
                     verdicts[claim.kind, claim.holds] += 1
                     if claim.holds is False:
-                        yield claim.code, f'{about}: not true that {claim.kind}: {claim.truth}. "{text}"'
+                        yield FALSE, f'{about}: not true that {claim.kind}: {claim.truth}. "{text}"'
             except Unreadable as error:
                 yield UNREADABLE, f'{about}: "{error}"' + f' in "{text}"' * (str(error) != text)
 

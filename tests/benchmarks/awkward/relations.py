@@ -10,8 +10,7 @@ from random import Random
 from combined.cases import Case
 from combined.rules import Finding, Table
 
-from awkward.cases import storm
-from awkward.codes import APPOINTMENT
+from awkward.cases import day, storm
 from awkward.draw_sites import FEATURES, draw_site
 from awkward.shapes import scaled
 from awkward.trial import Run
@@ -90,7 +89,36 @@ def slots(seed: int, run: Runner, tally: Counter[str]) -> Iterator[Finding]:
     if loose and exact:
         tally["pairs"] += 1
         if exact.score()[:2] < loose.score()[:2]:
-            yield APPOINTMENT, f"{name}: without a margin of 0.01 s, {loose.score()} becomes {exact.score()}"
+            yield "appointment", f"{name}: without a margin of 0.01 s, {loose.score()} becomes {exact.score()}"
+
+
+def spare(seed: int, run: Runner, tally: Counter[str]) -> Iterator[Finding]:
+    case = day(seed)
+    if not (whole := run(case)) or whole.result["outcome"] == "success":
+        return
+    data = copy.deepcopy(case.site)
+    data["jobs"] = {name: row for name, row in data["jobs"].items() if whole.site.jobs[name].is_required}
+    if data["jobs"] and (bare := run(Case(data, case.options, ["without optional jobs"]))):
+        tally["pairs"] += 1
+        if bare.result["outcome"] == "success":
+            yield "optional-jobs-cost-required-ones", whole.result["reason"]
+
+
+def pause(seed: int, run: Runner, tally: Counter[str]) -> Iterator[Finding]:
+    rng, without = Random(f"pause{seed}"), ("battery", "shift", "window")
+    features = [it for it in FEATURES if rng.random() < 0.4 and it not in without]
+    data = draw_site(rng, features, rng.randint(3, 5), rng.randint(14, 20), rng.randint(5, 8))
+    for row in data["jobs"].values():
+        row["reward"] = rng.randint(1, 9)
+    for row in data["robots"].values():
+        row |= {"end": row["at"], "shift": [0, rng.choice([200, 300, 400])]}
+    robot = rng.choice(list(data["robots"]))
+    closes = data["robots"][robot]["shift"][1]
+    time = round(closes * rng.uniform(0.1, 0.6))
+    faults = f"pause {robot} at time {time} for {round((closes - time) * rng.uniform(0.3, 1.1))}", f"kill {robot} at time {time}"
+    paused, killed = (run(Case(data, ["--best-effort", "--fault", it], [it])) for it in faults)
+    if paused and killed and are_comparable(paused, killed, tally) and paused.score()[1] < 0.95 * killed.score()[1]:
+        yield "pause-is-worse-than-kill", f"{faults[0]}: the reward is {paused.score()[1]}, and {killed.score()[1]} after a kill"
 
 
 def procs(seed: int, run: Runner, tally: Counter[str]) -> Iterator[Finding]:
@@ -107,4 +135,4 @@ def procs(seed: int, run: Runner, tally: Counter[str]) -> Iterator[Finding]:
             yield "differs", f"{label}: {first.score()} becomes {other.score()}"
 
 
-RELATIONS = {"meta": meta, "slots": slots, "procs": procs}
+RELATIONS = {"meta": meta, "slots": slots, "spare": spare, "pause": pause, "procs": procs}

@@ -5,7 +5,7 @@ from dataclasses import replace
 from combined.history import words_of
 from combined.rules import Finding
 
-from awkward.model import EPS, GAP, INF, Job
+from awkward.model import EPS, FEW_GAPS, GAP, INF, Job
 from awkward.schedules import Pose, first_poses
 from awkward.trial import MOVES, UNLOADS, Run, Step
 
@@ -28,6 +28,8 @@ def nominal(run: Run, step: Step) -> float:
 
 class Replay:
     def __init__(self, run: Run) -> None:
+        # Deadlines and shifts are extended by the gaps between the steps, or by a few gaps in any case.
+        self.allowance = GAP * max(FEW_GAPS, len(run.steps)) + EPS
         self.run, self.site = run, run.site
         self.findings: list[Finding] = []
         # For each job: the step that has ended it, the start of its first one, and its robots.
@@ -89,7 +91,7 @@ class Replay:
             self._say("overlap", f"{step}: {robot} is busy until {own.time}")
         if own.place != step.args[0 if step.action in MOVES else -1]:
             self._say("place", f"{step}: {robot} is at {own.place}")
-        if step.start < opens - EPS or step.state == "applied" and step.end > closes + EPS:
+        if step.start < opens - EPS or step.state == "applied" and step.end > closes + self.allowance:
             self._say("shift", f"{step}: {robot} has {opens, closes}")
         if any(it.member == robot and it.start + EPS < step.start < it.end - EPS for it in self.run.outages):
             self._say("silent-robot-acts", step)
@@ -180,5 +182,5 @@ class Replay:
     def _end(self, step: Step, job: Job) -> None:
         self.endings[job.name] = step
         # Appointments without a break get the gaps added to their deadlines.
-        if step.end > job.deadline + GAP * len(self.site.jobs):
+        if step.end > job.deadline + self.allowance:
             self._say("deadline", f"{step}: {job.deadline}")

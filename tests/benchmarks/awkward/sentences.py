@@ -5,7 +5,6 @@ from collections.abc import Callable, Iterator
 
 from awkward import causes
 from awkward.claims import Claim, decided, own_losses, quote
-from awkward.codes import FALSE, LATE_ROBOT
 from awkward.model import EPS, GAP, INF, Job
 from awkward.phrases import LOST, NAME, TIME, Unreadable, seconds
 from awkward.prospects import LEEWAY, Prospects
@@ -103,8 +102,7 @@ def still_intended(timeline: Timeline, job: Job, moment: Moment) -> Claim:
         return Claim("it was not given up earlier", True)
     # Nothing follows from a plan that began at the same time.
     holds = False if before.time < moment.time - ROUNDING else None
-    is_cancelled = not job.is_required and Prospects(timeline, before).late_robots()
-    return Claim("it was not given up earlier", holds, f"the plan of {before.time:g} had left it out", LATE_ROBOT if is_cancelled else FALSE)
+    return Claim("it was not given up earlier", holds, f"the plan of {before.time:g} had left it out")
 
 
 def unfinished(timeline: Timeline, job: Job, lost: str | None, time: float) -> Iterator[Claim]:

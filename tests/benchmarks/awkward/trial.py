@@ -84,6 +84,9 @@ class Run:
         """The robots, kinds and actions whose durations vary."""
         return [it[1] for fault in self.faults if (it := re.fullmatch(r"vary (.+) by (?!0%).*", fault))]
 
+    def spread(self) -> float:
+        return max((float(it[1]) / 100 for fault in self.faults if (it := re.fullmatch(r"vary .+ by (\S+)%", fault))), default=0)
+
     def score(self) -> Score:
         done = [job for name, job in self.site.jobs.items() if self.rows.get(name, {}).get("state") == "done"]
         return score_of(done, max((it.end for it in self.steps if it.state == "applied"), default=0))

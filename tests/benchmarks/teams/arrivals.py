@@ -87,7 +87,7 @@ def cost(lamma: program.Lamma, folder: str, seeds: list[int]) -> None:
         measured = run(lamma, world, *(["--fault", fault] if fault else []))
         log = Path(measured.result["run_dir"], "record.jsonl").read_text().splitlines()
         stages = (json.loads(line) for line in log if '"kind":"stage"' in line)
-        planning = ", ".join(f"{it['us'] / 1e6:.2f}" for it in stages if it["stage"] == "scheduler")
+        planning = ", ".join(f"{it['us'] / 1e6:.2f}" for it in stages if it["stage"] in ("scheduler", "replanning"))
         rows.append([f"300 robots, {fault or 'no fault'}", f"{measured.cpu_s:.1f}", planning])
     print(Table(["run", "CPU, s", "each plan, s"], rows))
 

@@ -294,6 +294,10 @@ impl Sequencer {
             } else {
                 Injection::Pause(now)
             });
+            // The coordinator may let the plan go on until the next arrival.
+            if !is_silent && self.schedule.arrival.is_some_and(|time| time <= now) {
+                self.schedule.arrival = self.faults.arrivals.iter().copied().find(|time| *time > now);
+            }
         }
     }
 

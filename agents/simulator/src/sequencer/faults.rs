@@ -109,6 +109,8 @@ impl TimedFaults {
     /// Lets the steps' durations vary. Unless a step `starts_early`, it waits for its planned time.
     pub fn set_noise(&mut self, noise: Box<dyn Noise>, starts_early: bool) {
         (self.noise, self.starts_early) = (Some(noise), starts_early);
+        // A robot that is back early may have time for another job.
+        self.pause_for_idle_robots();
     }
 
     /// Adds the times that a rate of failures has drawn for a robot.

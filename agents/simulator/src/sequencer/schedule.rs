@@ -17,7 +17,7 @@ pub(super) struct Schedule {
     pub steps: Option<ScheduledSteps>,
     /// With slowdowns, the slots in which the steps of a temporal plan really start.
     slots: BTreeMap<StepId, Slot>,
-    /// The first arrival after the epoch's start, which ends it.
+    /// The next arrival at which the clock stops.
     pub arrival: Option<Time>,
 }
 

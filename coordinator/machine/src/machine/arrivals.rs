@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use lamma_planner::{GroundCondition, WorldState};
-use lamma_planning::auction::{Planned, Request};
+use lamma_planning::auction::{Planned, Request, Sequel};
 use lamma_planning::jobs::Job;
 use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::team_plan::TeamPlan;
@@ -157,6 +157,13 @@ impl Coordinator {
         if is_late && request.improvement.take().is_some() {
             self.mission.details.plan.cut_short = true;
         }
+        request.sequel = if self.next_arrival().is_some() && self.timing.literals.is_empty() {
+            Sequel::Awaited
+        } else if (0..self.arrivals.times.len()).all(|subgoal| self.has_arrived(subgoal)) {
+            Sequel::None
+        } else {
+            Sequel::Possible
+        };
         // The next arrival replaces the plan, as a standing team's next mission does.
         self.start_auction(Request { is_online: true, ..request });
     }
@@ -177,6 +184,7 @@ impl Coordinator {
     /// Drops what is left of the last plan, and hands out an empty one.
     pub(crate) fn stand_by(&mut self) {
         self.mission.kept.clear();
+        self.mission.reopened.clear();
         self.mission.left_out.clear();
         self.mission.has_deferred = false;
         self.mission.carried.waits = None;

@@ -1,17 +1,21 @@
 //! Durations that vary at random: when the difference between the plan and the real times is worth a new plan.
 //!
-//! The simulator pauses at the end of each step that is no move. The coordinator then projects the rest of the plan from the
-//! real times so far, with the planned durations. A robot's *lag* is how much later than planned it will be done.
+//! The simulator pauses at the end of each step that is no move, and of each robot's last step. The coordinator then looks at
+//! the plan's projection.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::Name;
+use lamma_planning::auction::{margin, typical_step};
+use lamma_planning::jobs::Need;
 use lamma_planning::jobs::index::only_fact;
-use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
+use lamma_planning::plan::team_plan::{TeamPlan, ground_act};
 use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
-use lamma_protocol::{AgentId, Awaited, Epoch};
+use lamma_protocol::{AgentId, Epoch};
 
 use crate::machine::phase::Following;
+use crate::machine::projection::Projection;
 use crate::machine::{Coordinator, Recovery};
 
 /// So many of a plan's jobs are done before noise replaces it, as a share. All plans together then cost a few first ones.
@@ -22,74 +26,66 @@ const AHEAD: f64 = 0.5;
 const LEAST_GAIN: f64 = 0.1;
 /// The share of the time until a job's end that luck may still make up for.
 const LUCK: f64 = 0.1;
+/// A robot begins an optional job as long as the required ones after it keep this share of their margins.
+const ENOUGH_MARGIN: f64 = 0.85;
 
 /// What the noise may put at stake in one plan.
 #[derive(Debug)]
 pub(crate) struct Stakes {
     epoch: Epoch,
-    /// By position in the timeline: the job that the step completes, and its deadline.
-    deadlines: BTreeMap<usize, (String, f64)>,
+    /// By position in the timeline: the steps that complete a job, or bring a robot to its final place.
+    steps: BTreeMap<usize, Stake>,
     /// The latest start of any job that the plan leaves out.
     last_chance: f64,
 }
 
-/// A plan's steps at the times that are now expected.
-struct Projection<'a> {
-    plan: &'a TeamPlan,
-    now: f64,
-    /// By member and step.
-    ends: Vec<Vec<f64>>,
-    /// By member.
-    lags: Vec<f64>,
-}
-
-impl Projection<'_> {
-    fn end(&self, step: &TimedStep) -> f64 {
-        self.ends[step.member][step.index.index()]
-    }
-
-    fn finish(&self, member: usize) -> f64 {
-        self.ends[member].last().map_or(self.now, |end| end.max(self.now))
-    }
-
-    /// The mean time that a robot spends on a job, with the way there.
-    fn job_length(&self) -> f64 {
-        let jobs = self.plan.ends.iter().filter(|end| !end.idle).count();
-        self.plan.timeline.iter().map(|step| step.duration).sum::<f64>() / jobs.max(1) as f64
-    }
-
-    /// The sub-goals of a member's jobs that have not begun.
-    fn later_subgoals(&self, member: usize) -> BTreeSet<usize> {
-        let mut own = Vec::from_iter(self.plan.ends.iter().filter(|end| end.member == member && !end.idle));
-        own.retain(|end| self.ends[member][..end.done.index()].last().is_some_and(|end| *end > self.now));
-        own.sort_by_key(|end| end.done);
-        own.into_iter().skip(1).flat_map(|end| end.subgoals.iter().copied()).collect()
-    }
+#[derive(Debug)]
+struct Stake {
+    name: String,
+    need: Need,
+    /// Its deadline, or the end of a shift. It may be infinite.
+    limit: f64,
+    robots: Vec<usize>,
 }
 
 impl Coordinator {
     /// Why a new plan is likely to be better, and the sub-goals that it may give to other robots or leave out.
-    pub(crate) fn drift(&mut self, following: &Following) -> Option<(String, BTreeSet<usize>)> {
+    pub(crate) fn drift(
+        &mut self,
+        following: &Following,
+        is_done: bool,
+    ) -> Option<(String, BTreeSet<usize>)> {
         let options = &self.options;
         // The user's own methods and plans are studied as they are.
         let may_replan = matches!(options.recovery, Recovery::Repair | Recovery::Replan)
             && options.own_methods.is_empty()
             && options.given_plan.is_none();
-        self.undecided_pause().filter(|_| options.has_noise && may_replan)?;
-        let Following { plan, told, .. } = following;
-        let jobs = Vec::from_iter(plan.ends.iter().filter(|end| !end.idle));
-        let done = jobs.iter().filter(|end| end.done <= told[end.member]).count();
-        if (done as f64) < LEAST_DONE * jobs.len() as f64 {
+        // No pause follows the last step.
+        if options.spread == 0.0 || !may_replan || !is_done && self.undecided_pause().is_none() {
             return None;
         }
+        let Following { plan, told, .. } = following;
         if self.stakes.as_ref().is_none_or(|stakes| stakes.epoch != self.mission.plan_epoch) {
             self.stakes = self.stakes_of(plan);
         }
-        let (stakes, projection) = (self.stakes.as_ref()?, self.project(plan));
+        let jobs = Vec::from_iter(plan.ends.iter().filter(|end| !end.idle));
+        let done = jobs.iter().filter(|end| end.done <= told[end.member]).count();
+        let (stakes, is_early) = (self.stakes.as_ref()?, (done as f64) < LEAST_DONE * jobs.len() as f64);
+        if is_early && stakes.steps.is_empty() && stakes.last_chance == 0.0 {
+            return None;
+        }
+        let projection = self.project(plan);
         // A repair would drop only the late job, however much that is worth.
         let everything = || BTreeSet::from_iter(0..self.subgoals().len());
-        if let Some(job) = late_job(stakes, &projection) {
-            return Some((format!("{job} is going to miss its deadline"), everything()));
+        if let Some(name) = self.endangered_by_next_job(stakes, &projection) {
+            return Some((format!("an optional job would leave too little time for {name}"), everything()));
+        } else if let Some(member) = self.out_of_work(stakes, &projection) {
+            let why = format!("{} has no more work, and may have time for another job", self.name_of(member));
+            return Some((why, BTreeSet::new()));
+        } else if is_early || is_done {
+            return None;
+        } else if let Some(name) = late_job(stakes, &projection) {
+            return Some((format!("{name} is going to miss its deadline"), everything()));
         }
         let (length, members) = (projection.job_length(), 0..plan.steps.len());
         let working = members.filter(|&member| !plan.steps[member].is_empty());
@@ -118,67 +114,120 @@ impl Coordinator {
         self.begin_epoch();
     }
 
-    fn stakes_of(&self, plan: &TeamPlan) -> Option<Stakes> {
-        let mut stakes =
-            Stakes { epoch: self.mission.plan_epoch, deadlines: BTreeMap::new(), last_chance: 0.0 };
-        if self.timing.literals.is_empty() {
-            return Some(stakes);
-        }
-        let (index, state) = (self.job_index(), self.expected_state()?);
-        for (position, step) in plan.timeline.iter().enumerate() {
-            let effects = index.sure_effects(&ground_act(&step.act));
-            for job in self.duties_of(step).map(|job| &self.jobs()[job]) {
-                let wanted = job.ground.literals();
-                let achieved = effects.iter().filter(|it| it.holds && wanted.contains(it));
-                for deadline in achieved.filter_map(|it| index.deadline(&it.atom, &state, 0.0)) {
-                    stakes.deadlines.insert(position, (job.name.clone(), deadline.time));
+    /// The robots whose steps have ended just now, after the plan was made. Each comes with its step's epoch.
+    fn just_ended(&self, now: f64) -> impl Iterator<Item = (AgentId, Epoch)> {
+        let ended = self
+            .outages()
+            .filter(|_| now > self.mission.plan_start + 1e-6)
+            .into_iter()
+            .flat_map(|it| &it.ended);
+        ended.filter(move |it| (it.end.units() - now).abs() < 1e-6).map(|it| (it.id.0, it.id.1))
+    }
+
+    /// A required job or a final place that has lost much of its margin, while its robot is about to begin an optional job.
+    fn endangered_by_next_job<'s>(&self, stakes: &'s Stakes, projection: &Projection<'_>) -> Option<&'s str> {
+        let (timeline, now) = (&projection.plan.timeline, projection.now);
+        let step = typical_step(timeline.iter().map(|step| step.duration));
+        for (agent, _) in self.just_ended(now) {
+            let mut ahead = stakes.ahead_of(agent.index(), projection);
+            if ahead.next().is_none_or(|(_, stake)| stake.need != Need::Optional) {
+                continue;
+            }
+            for (position, stake) in
+                ahead.filter(|(_, stake)| stake.need != Need::Optional && stake.limit.is_finite())
+            {
+                let (planned, end) = (&timeline[position], projection.end(&timeline[position]));
+                let is_behind = end > self.mission.plan_start + planned.start + planned.duration + 1e-3;
+                let wanted = ENOUGH_MARGIN * margin(self.options.spread, step, stake.limit - now);
+                if is_behind && stake.limit - end < wanted {
+                    return Some(&stake.name);
                 }
             }
         }
+        None
+    }
+
+    /// A robot that has just ended its last job, while a job that is left out could still begin.
+    fn out_of_work(&self, stakes: &Stakes, projection: &Projection<'_>) -> Option<AgentId> {
+        let ended = self.just_ended(projection.now).filter(|_| projection.now < stakes.last_chance);
+        for (agent, epoch) in ended.filter(|(agent, _)| !self.config.team.is_channel(agent.index())) {
+            let robot = &self.config.team.members[agent.index()].name;
+            // Its margin for the way home has shrunk with the time, even if it is on schedule.
+            let has_gained = epoch != stakes.epoch
+                || projection.lags[agent.index()] < 0.0
+                || self.final_places.contains_key(robot);
+            let mut ahead = stakes.ahead_of(agent.index(), projection);
+            if has_gained && ahead.all(|(_, stake)| matches!(stake.need, Need::FinalPlace(_))) {
+                return Some(agent);
+            }
+        }
+        None
+    }
+
+    fn stakes_of(&self, plan: &TeamPlan) -> Option<Stakes> {
+        let mut stakes = Stakes { epoch: self.mission.plan_epoch, steps: BTreeMap::new(), last_chance: 0.0 };
+        if self.timing.literals.is_empty() {
+            return Some(stakes);
+        }
+        let (index, state, team) = (self.job_index(), self.expected_state()?, &self.config.team);
+        let members = BTreeMap::<&Name, usize>::from_iter(team.members.iter().map(|it| &it.name).zip(0..));
+        for (position, step) in plan.timeline.iter().enumerate() {
+            let act = ground_act(&step.act);
+            let robots =
+                Vec::from_iter(team.participants(&act).iter().filter_map(|it| members.get(it).copied()));
+            let shifts = robots.iter().filter_map(|&robot| index.shift_end(&team.members[robot].name));
+            let (mut limit, effects) = (shifts.fold(f64::INFINITY, f64::min), index.sure_effects(&act));
+            let jobs = Vec::from_iter(self.duties_of(step).map(|job| &self.jobs()[job]));
+            let wanted = Vec::from_iter(jobs.iter().flat_map(|job| job.ground.literals()));
+            for effect in effects.iter().filter(|it| it.holds && wanted.contains(it)) {
+                limit = index.deadline(&effect.atom, &state, 0.0).map_or(limit, |it| it.time.min(limit));
+            }
+            if let Some(job) = jobs.iter().min_by_key(|job| job.need == Need::Optional) {
+                let name = match &job.need {
+                    Need::FinalPlace(_) => {
+                        format!("the return of {}", self.name_of(AgentId(step.member as u16)))
+                    }
+                    Need::Required | Need::Optional => job.name.clone(),
+                };
+                stakes.steps.insert(position, Stake { name, need: job.need.clone(), limit, robots });
+            }
+        }
+        let shifts = team.members.iter().map(|member| index.shift_end(&member.name).unwrap_or(f64::INFINITY));
+        let last_shift = shifts.fold(0.0, f64::max);
         for fact in self.mission.left_out.iter().filter(|part| !part.proved).flat_map(|part| &part.facts) {
-            let deadline = only_fact(fact).and_then(|fact| index.deadline(&fact, &state, 0.0));
-            stakes.last_chance = deadline.map_or(0.0, |it| it.time - it.work).max(stakes.last_chance);
+            let is_job = self
+                .jobs()
+                .find(fact)
+                .is_some_and(|job| !matches!(self.jobs()[job].need, Need::FinalPlace(_)));
+            let Some(fact) = only_fact(fact).filter(|_| is_job) else { continue };
+            let due = index.deadline(&fact, &state, 0.0).map_or(last_shift, |it| it.time.min(last_shift));
+            stakes.last_chance = stakes.last_chance.max(due - index.least_work(&fact, &state));
         }
         Some(stakes)
     }
+}
 
-    fn project<'a>(&self, plan: &'a TeamPlan) -> Projection<'a> {
-        let (now, base) = (self.fleet.view.time(), self.mission.plan_start);
-        // A step without a duration is listed from its begin on, but nobody knows its end before it has come.
-        let ended = self.outages().into_iter().flat_map(|it| &it.ended).filter(|it| it.end.units() <= now);
-        let ended = BTreeMap::from_iter(ended.map(|it| (it.id, it.end.units())));
-        let ends = plan.steps.iter().map(|steps| vec![base; steps.len()]).collect();
-        let mut projection = Projection { plan, now, ends, lags: vec![0.0; plan.steps.len()] };
-        for TimedStep { member, index, start, duration, .. } in &plan.timeline {
-            let (step, ends) = (&plan.steps[*member][index.index()], &projection.ends);
-            let gates =
-                step.gates.iter().map(|gate| (gate.agent.index(), gate.done)).chain([(*member, *index)]);
-            let awaited = gates.filter_map(|(other, done)| ends[other][..done.index()].last().copied());
-            let is_timed = |awaited: &Awaited| matches!(awaited, Awaited::Literal(_) | Awaited::Earlier(_));
-            let keeps_time = index.index() == 0 || step.waits.begin.iter().any(is_timed);
-            let expected = awaited.fold(if keeps_time { base + start } else { base }, f64::max) + duration;
-            let real = ended.get(&(AgentId(*member as u16), self.mission.plan_epoch, *index));
-            let end = real.copied().unwrap_or(expected.max(now));
-            projection.ends[*member][index.index()] = end;
-            projection.lags[*member] = end - (base + start + duration);
-        }
-        projection
+impl Stakes {
+    /// Those of a robot whose steps have not begun, in order.
+    fn ahead_of(&self, member: usize, projection: &Projection<'_>) -> impl Iterator<Item = (usize, &Stake)> {
+        let own = self.steps.iter().filter(move |(_, stake)| stake.robots.contains(&member));
+        own.filter(|(position, _)| !projection.has_begun(&projection.plan.timeline[**position]))
+            .map(|(at, it)| (*at, it))
     }
 }
 
 /// A job that has not begun and will end too late. Luck may still save one that lies far ahead.
 fn late_job<'s>(stakes: &'s Stakes, projection: &Projection<'_>) -> Option<&'s str> {
     let mut has_earlier_job = BTreeSet::new();
-    for (&position, (job, deadline)) in &stakes.deadlines {
+    for (&position, stake) in stakes.steps.iter().filter(|(_, stake)| stake.limit.is_finite()) {
         let step = &projection.plan.timeline[position];
-        let end = projection.end(step);
-        if end - step.duration < projection.now - 1e-6 {
+        if projection.has_begun(step) {
             continue;
         }
-        let is_next = has_earlier_job.insert(step.member);
+        let (end, is_next) = (projection.end(step), has_earlier_job.insert(step.member));
         let doubt = if is_next { 0.0 } else { LUCK * (end - projection.now) };
-        if end > deadline + doubt {
-            return Some(job);
+        if end > stake.limit + doubt {
+            return Some(&stake.name);
         }
     }
     None

@@ -8,6 +8,7 @@
 mod absence;
 mod arrivals;
 mod attempts;
+mod backlog;
 mod conduct;
 mod constraints;
 mod deadline;
@@ -28,6 +29,7 @@ mod options;
 mod outages;
 pub mod phase;
 mod phases;
+mod projection;
 mod publish;
 mod record;
 mod returning;
@@ -127,6 +129,8 @@ pub struct Coordinator {
     is_site: bool,
     /// Of the last plan that noise has made the coordinator look at.
     stakes: Option<drift::Stakes>,
+    /// Keeps the map from one repair to the next.
+    recogniser: Arc<lamma_structure::Recogniser>,
     care: conduct::Care,
     objects: objects::Objects,
     fleet: Fleet,
@@ -165,6 +169,7 @@ impl Coordinator {
             found_by: BTreeMap::new(),
             is_site: false,
             stakes: None,
+            recogniser: Arc::default(),
             care: conduct::Care::default(),
             objects: objects::Objects::default(),
             fleet: Fleet::new(members),

@@ -48,9 +48,9 @@ pub struct Options {
     /// Steps are made to fail for as long as the run lasts, so their number does not show that it is hopeless.
     #[serde(skip)]
     pub has_failure_rate: bool,
-    /// The steps' durations vary at random.
+    /// The greatest standard deviation of the steps' durations, as a share of the planned ones.
     #[serde(skip)]
-    pub has_noise: bool,
+    pub spread: f64,
     /// A chat model is asked, and the run fails where that leaves a part of its work undone.
     #[serde(skip)]
     pub is_model_alone: bool,
@@ -123,7 +123,7 @@ impl Default for Options {
             own_methods: OwnMethods::default(),
             given_plan: None,
             has_failure_rate: false,
-            has_noise: false,
+            spread: 0.0,
             is_model_alone: false,
             is_sequenced: false,
         }

@@ -30,6 +30,10 @@ pub(crate) struct ScheduleReport {
     pub passed_over: BTreeSet<usize>,
     /// Whether the plan sets a load down that its robot cannot deliver. No goal asks for that step.
     pub sets_loads_down: bool,
+    /// See [`Planned::relays`](crate::plan::request::Planned::relays).
+    pub relays: Vec<lamma_pddl::ast::Condition>,
+    /// Whether it has searched on from the kept jobs, and so has tried all that a new plan could do with them.
+    pub is_revised: bool,
 }
 
 /// What the scheduled jobs are like.

@@ -22,9 +22,10 @@ use crate::bidding::exchange::{Course, Exchange, Round};
 pub use crate::bidding::stage_log::StageLog;
 use crate::plan::allocation::NoAllocation;
 pub use crate::plan::left_out::LeftOut;
-pub use crate::plan::request::{KeptStep, Planned, Request, Scope};
+pub use crate::plan::request::{KeptStep, Planned, Request, Scope, Sequel};
 pub use alone::plan_alone;
 use lamma_protocol::message::Answer;
+pub use lamma_schedule::{margin, typical_step};
 pub use offers::{Enquiry, Offers, Undispatchable};
 
 /// An auction between two rounds.

@@ -36,7 +36,7 @@ impl<'w, 'a> Prospects<'w, 'a> {
 
     /// The lower bound of a first plan in a world with durations, or 0. Other worlds get theirs from the grounded task.
     pub fn bound(&self) -> f64 {
-        let is_wanted = !self.task.model.timing.is_empty() && self.task.request.kept.is_empty();
+        let is_wanted = !self.task.model.timing.is_empty() && !self.task.request.is_repair();
         is_wanted.then(|| self.critical_path()).flatten().unwrap_or(0.0)
     }
 

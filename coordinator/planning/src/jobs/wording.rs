@@ -14,6 +14,8 @@ const NO_PLAN: &str = "no plan was found";
 pub struct Wording<'a> {
     pub jobs: &'a Jobs,
     pub rounding: Rounding,
+    /// See [`Timing::gap_allowance`](lamma_pddl::Timing::gap_allowance).
+    pub gap_allowance: f64,
 }
 
 impl Wording<'_> {
@@ -51,17 +53,18 @@ impl Wording<'_> {
 
     /// What a cause says about "it", as seen from the time `at`.
     fn clause(&self, cause: &Cause, at: f64) -> String {
-        let its_deadline = |deadline: &f64| format!("its deadline of {}", self.span(*deadline));
+        let its_deadline =
+            |deadline: &f64| format!("its deadline of {}", self.span(deadline - self.gap_allowance));
         match cause {
             Cause::Overdue { deadline, .. } if at >= *deadline => {
                 format!("{} had passed", its_deadline(deadline))
             }
             Cause::Overdue { deadline, work } => {
-                let [work, left] = self.spans_apart(*work, deadline - at);
+                let [work, left] = self.spans_apart(*work, (deadline - self.gap_allowance - at).max(0.0));
                 format!("it takes {work}, and only {left} remained until {}", its_deadline(deadline))
             }
             Cause::TooFar { deadline, robot_kind, end } => {
-                let [end, deadline] = self.spans_apart(*end, *deadline);
+                let [end, deadline] = self.spans_apart(*end, deadline - self.gap_allowance);
                 format!("the nearest {robot_kind} needed until {end}, but its deadline is {deadline}")
             }
             Cause::OthersPreferred { deadline: Some(deadline) } => format!(
@@ -268,7 +271,8 @@ mod tests {
 
     #[test]
     fn a_planners_text_has_no_pddl_in_a_site() {
-        let wording = Wording { jobs: &site(), rounding: Rounding { is_in_seconds: true } };
+        let wording =
+            Wording { jobs: &site(), rounding: Rounding { is_in_seconds: true }, gap_allowance: 0.0 };
         for (text, expected) in [
             ("nobody can achieve (washed car): it needs (on-shift r1)", "nobody can achieve wash car"),
             ("step 10: (on-shift r1) does not hold; r1 is slow", "no plan was found; r1 is slow"),
@@ -280,7 +284,8 @@ mod tests {
 
     #[test]
     fn a_deadline_that_only_the_gaps_miss_shows_them() {
-        let wording = Wording { jobs: &site(), rounding: Rounding { is_in_seconds: true } };
+        let wording =
+            Wording { jobs: &site(), rounding: Rounding { is_in_seconds: true }, gap_allowance: 0.0 };
         let cause = Cause::TooFar { deadline: 3_700.0, robot_kind: "cart".into(), end: 3_700.002 };
         assert_eq!(
             wording.reason("wash car", &Reason { lost: vec![Name::new("r2")], ..Reason::new(60.0, cause) }),

@@ -23,6 +23,7 @@ use super::tooling::Tooling;
 use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
+use crate::plan::prerequisites::Wait;
 use crate::plan::request::{Delay, KeptStep, Request};
 use crate::plan::running::occupying;
 
@@ -89,6 +90,8 @@ pub(crate) struct Goal {
     /// In a project: the jobs that end before it starts, and their literals, which its bidders take as given.
     pub after: Vec<JobId>,
     pub given: BTreeSet<Literal>,
+    /// The steps without a robot that lie between those jobs and this one. Their effects are among the given literals.
+    pub waits: Vec<Wait>,
     pub worth: Worth,
     /// Whether it is known to be too late, so that nobody bids for it.
     pub is_given_up: bool,
@@ -121,7 +124,8 @@ pub(crate) fn robot(model: &Model, member: usize) -> Robot {
 /// The structure of a world, and the member that each of its robots is.
 fn recognise(request: &Request, model: &Model, world: &World<'_>) -> Result<(Structure, Vec<usize>), Unfit> {
     let windows = Windows::new(&model.timing, &request.state, request.now, world.clock);
-    let mut structure = Structure::of(world, windows, &model.objective).map_err(Unfit::World)?;
+    let mut structure =
+        request.recogniser.structure_of(world, windows, &model.objective).map_err(Unfit::World)?;
     let map = &mut structure.map;
     let mut order = Vec::from_iter(RobotId::all(request.available.len()));
     if map.has_traffic() {
@@ -142,6 +146,7 @@ impl Goal {
             action,
             after: Vec::new(),
             given: BTreeSet::new(),
+            waits: Vec::new(),
             worth: Worth::default(),
             is_given_up: false,
         }
@@ -309,7 +314,10 @@ impl<'a> Analysis<'a> {
                 }
             }
         }
-        for object in lots.iter().flat_map(|lot| &lot.objects) {
+        // The object of an earlier job may be in no lot, and `by` may give it to one robot.
+        let order =
+            self.model.statics.facts.iter().filter(|it| self.world.domain.relations.has(&it.predicate));
+        for object in lots.iter().flat_map(|lot| &lot.objects).chain(order.flat_map(|fact| &fact.args)) {
             owners.remove(object);
         }
         let sole = owners.into_iter().filter(|(_, members)| members.len() == 1);
@@ -374,7 +382,14 @@ impl<'a> Analysis<'a> {
 
     /// When a robot that is `ready` then has ended its running step, and its shift has begun.
     pub(crate) fn first_start(&self, robot: RobotId, ready: Time) -> Time {
-        ready.max(self.map.shifts[robot].from).max(self.running(robot).map_or(0, |(_, left)| left))
+        let gap = if self.model.running.is_empty() { 0 } else { self.gap() };
+        let busy = self.running(robot).map_or(0, |(_, left)| left);
+        ready.max(self.map.shifts[robot].from).max(busy + gap)
+    }
+
+    /// The ticks between two steps that depend on each other.
+    pub(crate) fn gap(&self) -> Time {
+        Time::from(!self.model.timing.is_empty())
     }
 
     /// Whether an object is neither a place nor a member of the team.

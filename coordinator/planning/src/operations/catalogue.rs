@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, GroundCondition, Literal};
-use lamma_schedule::Worth;
+use lamma_schedule::{OperationId, Worth};
 use lamma_structure::{JobId, Paths, Place, RobotId, Time, fillers, requirements};
 
 use super::analysis::{Analysis, Goal};
@@ -17,6 +17,7 @@ use super::chain::{Chain, Work};
 use super::changeovers::Changeovers;
 use super::crew_actions::{CrewAction, crew_actions, needs_crew};
 use super::demands::Capacities;
+use super::implied_order::without_implied;
 use super::modes::{Builder, MOST_TRIALS, Partition, Recipe};
 use super::outline::{Excerpt, Index};
 use super::sandbox::Sandbox;
@@ -233,6 +234,11 @@ impl<'a> Catalogue<'a> {
         self.recipes[job].push(recipe);
     }
 
+    /// Whether an operation's chain has this robot, in any of its seats.
+    pub(crate) fn has_in_chain(&self, id: OperationId, robot: RobotId) -> bool {
+        self.recipes[id.job][id.recipe].subjobs.iter().any(|subjob| subjob.robot == robot)
+    }
+
     /// The job whose steps reach the goal of this one.
     pub(crate) fn doer(&self, job: JobId) -> JobId {
         let including = std::iter::successors(Some(job), |&other| self.included_in[other]);
@@ -248,7 +254,7 @@ impl<'a> Catalogue<'a> {
                 goal.after.iter().map(|&earlier| self.doer(earlier)).filter(|&earlier| earlier != own),
             );
         }
-        order
+        without_implied(order)
     }
 
     /// For each job that has steps of its own: what they are worth, with the jobs that they include.
@@ -325,12 +331,17 @@ impl<'a> Catalogue<'a> {
         let mut chains = BTreeMap::<JobId, Chain>::new();
         let mut broken = BTreeSet::new();
         let mut last_moves = BTreeMap::new();
+        let waits = self.goals.iter().flat_map(|goal| &goal.waits);
+        let waits = BTreeSet::from_iter(waits.map(|wait| (&wait.act.action, &wait.act.args[1..])));
         for (position, step) in kept.iter().enumerate() {
             let act: GroundAct = ground_act(&step.act);
             if analysis.map.roles.moves.contains(&act.action) {
                 last_moves.insert(step.member, act);
                 continue;
-            } else if analysis.omitted.contains(&act.action) || analysis.is_on_the_way(&act) {
+            } else if analysis.omitted.contains(&act.action)
+                || analysis.is_on_the_way(&act)
+                || waits.contains(&(&act.action, &act.args[1..]))
+            {
                 continue;
             }
             let mut scores: BTreeMap<JobId, f64> = BTreeMap::new();

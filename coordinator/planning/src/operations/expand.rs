@@ -11,11 +11,12 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{Countdown, GroundAct, GroundCondition, Literal, WorldState};
 use lamma_schedule::Loss;
-use lamma_schedule::{Effort, OperationId, Schedule};
+use lamma_schedule::{Effort, OperationId, Repair, Schedule};
 use lamma_structure::{JobId, Paths, Place, RobotId, Time, compared, personal, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::catalogue::Catalogue;
+use super::homeward::last_place;
 use super::problem::{Frame, Settings, Translation, translate};
 use super::sandbox::instances;
 use super::searching::send_searchers;
@@ -50,6 +51,8 @@ const DELAYED: f64 = 1.25;
 const LEAST_ARRIVAL_EFFORT: f64 = 10.0;
 /// The share of the router's effort that giving jobs to other robots gets.
 const REASSIGNING: f64 = 0.3;
+/// The share of the effort for a search that starts from the last schedule, with all its jobs open.
+const RESTART: f64 = 0.1;
 /// Up to so many required jobs may have been left out for the reserve of a battery.
 const FEW_LEFT_OUT: usize = 2;
 
@@ -108,6 +111,8 @@ pub(crate) struct Solution {
     is_delayed: bool,
     /// Whether the router has chosen the robots.
     is_reassigned: bool,
+    /// Whether the scheduler was free to move the kept jobs, so that a search from scratch would add little.
+    pub is_revised: bool,
 }
 
 /// The solution that leaves out least. Where jobs are left out or a step fails, the next attempt asks for less.
@@ -154,11 +159,14 @@ pub(crate) fn solve(
         };
         settings = match settings {
             _ if best.as_ref().is_some_and(|best| best.loss == Loss::default())
+                || failure == Unfit::NoBetter
                 || budget.cancel.load(Ordering::Relaxed) =>
             {
                 break;
             }
-            Settings { keeps_routes: true, .. } => Settings { keeps_routes: false, ..settings },
+            Settings { keeps_routes: true, .. } if !best.as_ref().is_some_and(|best| best.is_revised) => {
+                Settings { keeps_routes: false, ..settings }
+            }
             _ if best.as_ref().is_some_and(is_short_of_time) => break,
             Settings { interleaves: true, .. } if has_failed => Settings { interleaves: false, ..settings },
             Settings { keeps_reserve: true, .. } => Settings { keeps_reserve: false, ..settings },
@@ -182,7 +190,21 @@ pub(crate) fn fit_alone(
     if jobs.is_empty() {
         return BTreeMap::new();
     }
-    let Catalogue { analysis, recipes, paths, .. } = catalogue;
+    let verdicts = lamma_schedule::fit_alone(&unkept_problem(catalogue, frame), jobs);
+    jobs.iter().copied().zip(verdicts.unwrap_or_default()).collect()
+}
+
+/// The robots that lack the time or the charge for the way to their final places, even without jobs.
+pub(crate) fn cannot_finish(catalogue: &mut Catalogue<'_>, frame: &Frame) -> Vec<RobotId> {
+    let mut problem = unkept_problem(catalogue, frame);
+    problem.jobs.clear();
+    problem.robots.iter_mut().for_each(|robot| robot.keeps_reserve = false);
+    lamma_schedule::cannot_finish(&problem)
+}
+
+/// The scheduler's problem without the routes of the last plan.
+fn unkept_problem(catalogue: &mut Catalogue<'_>, frame: &Frame) -> lamma_schedule::Problem {
+    let Catalogue { analysis, goals, recipes, paths, .. } = catalogue;
     let settings = Settings {
         keeps_routes: false,
         moves_jobs: false,
@@ -190,9 +212,7 @@ pub(crate) fn fit_alone(
         interleaves: true,
         counts_turns: false,
     };
-    let verdicts =
-        lamma_schedule::fit_alone(&translate(analysis, recipes, paths, frame, settings).problem, jobs);
-    jobs.iter().copied().zip(verdicts.unwrap_or_default()).collect()
+    translate(analysis, (goals, recipes), paths, frame, settings).problem
 }
 
 /// The best solution of so many schedules. The first failure ends the series.
@@ -233,22 +253,40 @@ fn attempt(
     let Catalogue { analysis, goals, recipes, paths, carriers, .. } = catalogue;
     let cancelled = || budget.cancel.load(Ordering::Relaxed);
     let stop = || budget.is_over();
-    let translation = &translate(analysis, recipes, paths, frame, settings);
+    let mut translation = translate(analysis, (goals, recipes), paths, frame, settings);
+    let is_revised =
+        frame.repair != Repair::Extend && lamma_schedule::is_searched_as_project(&translation.problem);
+    let mut factor = budget.factor;
+    if frame.repair == Repair::Restart && is_revised && !analysis.has_arrivals {
+        factor *= RESTART;
+    } else if frame.repair == Repair::Restart && !is_revised {
+        // Any other search would fix these routes.
+        translation.problem.initial_order.clear();
+        translation.problem.robots.iter_mut().for_each(|robot| robot.initial.clear());
+    }
+    let translation = &translation;
     let jobs = recipes.iter().filter(|recipes| !recipes.is_empty()).count().max(1) as f64;
     let least = if settings.moves_jobs { LEAST_ARRIVAL_EFFORT / (jobs * jobs) } else { 0.0 };
-    let effort = Effort { factor: budget.factor.max(least), seed, stop: &stop };
+    let effort = Effort { factor: factor.max(least), seed, stop: &stop };
     let schedule = &lamma_schedule::solve(&translation.problem, effort)?;
+    if frame.to_beat.is_some_and(|limit| schedule.makespan >= limit) {
+        return Err(Unfit::NoBetter);
+    }
     let left_out = Vec::from_iter(schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()));
     let loss = translation.problem.loss(left_out.iter().copied());
     let may_wait = |job: JobId| frame.worths[job].is_optional || !analysis.model.timing.literals.is_empty();
     let stuck =
         Vec::from_iter(left_out.iter().copied().filter(|&job| carriers[job].is_some() && may_wait(job)));
     if !stuck.is_empty() {
-        return Ok(Solution { left_out, stuck, loss, ..Solution::default() });
+        return Ok(Solution { left_out, stuck, loss, is_revised, ..Solution::default() });
     }
     let stops = with_setups(analysis, goals, paths, stops(analysis, recipes, translation, schedule));
-    let frame = &with_searchers(frame, analysis, paths, &stops);
-    let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out, loss };
+    let mut frame = with_searchers(frame, analysis, paths, &stops);
+    for (robot, home) in frame.homeward.clone() {
+        frame.ends[robot] = last_place(analysis, paths, &frame, (robot, home), &stops[robot]);
+    }
+    let frame = &frame;
+    let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out, loss, is_revised };
     if !analysis.map.has_traffic() && !analysis.map.has_poses() || PlanningStage::Router.is_off() {
         return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
     }
@@ -309,12 +347,21 @@ struct Scheduled<'a> {
     schedule: &'a Schedule,
     left_out: Vec<JobId>,
     loss: Loss,
+    is_revised: bool,
 }
 
 impl Scheduled<'_> {
     /// The solution of these stops and moves, if its steps are valid.
     fn solution(&self, stops: &[Vec<Stop>], mut starts: Vec<Start<'_>>) -> Result<Solution, Unfit> {
         let Scheduled { analysis, goals, frame, .. } = *self;
+        let ends = starts.iter().map(|start| match start.what {
+            Doing::Move(edge) => start.time + edge.time + edge.preparation,
+            Doing::Stop(stop) => start.time + stop.duration,
+        });
+        let makespan = ends.max().unwrap_or(0);
+        if frame.to_beat.is_some_and(|limit| makespan >= limit) {
+            return Err(Unfit::NoBetter);
+        }
         starts.sort_by_key(|start| start.time);
         let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), steps: Vec::new() };
         starts.iter().try_for_each(|start| replay.start(start))?;
@@ -327,11 +374,6 @@ impl Scheduled<'_> {
         let subjobs = RobotId::each(stops).flat_map(|(robot, stops)| {
             stops.iter().filter_map(move |stop| Some((stop.operation.filter(|id| id.index == 0)?, robot)))
         });
-        let ends = starts.iter().map(|start| match start.what {
-            Doing::Move(edge) => start.time + edge.time + edge.preparation,
-            Doing::Stop(stop) => start.time + stop.duration,
-        });
-        let makespan = ends.max().unwrap_or(0);
         let target =
             |(stops, end): (&Vec<Stop>, &Option<Place>)| stops.first().and_then(|stop| stop.place).or(*end);
         let delay = |start: &Start<'_>| match start.what {
@@ -346,6 +388,7 @@ impl Scheduled<'_> {
             value: cost + self.translation.problem.makespan_weight * makespan as f64,
             makespan,
             is_reassigned: false,
+            is_revised: self.is_revised,
             steps: replay.steps,
             end: replay.state,
             subjobs: subjobs.collect(),
@@ -398,6 +441,9 @@ impl Replay<'_> {
         if !matches!(what, Doing::Stop(stop) if stop.refill.is_some() || stop.acts.is_empty()) {
             self.undock(robot);
         }
+        if let Doing::Stop(Stop { operation: Some(id), .. }) = what {
+            self.wait_before(id.job, robot);
+        }
         match what {
             Doing::Move(edge) => {
                 // A loaded robot may need another action for the same move.
@@ -426,6 +472,16 @@ impl Replay<'_> {
                     .or_else(|| self.mend(act, robot, goal))
                     .ok_or_else(|| self.failure(act, robot))
             }),
+        }
+    }
+
+    /// Does the steps without a robot that a job still waits for. They get their own, earlier times with the whole plan.
+    fn wait_before(&mut self, job: JobId, robot: RobotId) {
+        for wait in &self.goals[job].waits {
+            if self.analysis.action(&wait.act, robot).is_some_and(|step| !is_done_already(&self.state, &step))
+            {
+                self.apply(&wait.act, robot);
+            }
         }
     }
 

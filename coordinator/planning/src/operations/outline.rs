@@ -63,6 +63,8 @@ pub(super) struct Index<'a> {
     analysis: &'a Analysis<'a>,
     declared: BTreeMap<&'a Name, &'a TypedName>,
     about: BTreeMap<&'a Name, Vec<&'a GroundAtom>>,
+    /// The facts that order an object's jobs after others. They say nothing about where it is, or who holds it.
+    ordered: BTreeMap<&'a Name, Vec<&'a GroundAtom>>,
     /// The facts and numbers without arguments.
     global: Vec<&'a GroundAtom>,
     /// The places by their first object.
@@ -91,6 +93,7 @@ impl<'a> Index<'a> {
             analysis,
             declared: world.objects.iter().map(|object| (&object.name, object)).collect(),
             about: BTreeMap::new(),
+            ordered: BTreeMap::new(),
             global: Vec::new(),
             places: BTreeMap::new(),
             landmarks: BTreeMap::new(),
@@ -119,6 +122,10 @@ impl<'a> Index<'a> {
             facts.chain(numbers).filter(|(atom, _)| analysis.relevant.contains(&atom.predicate))
         {
             if analysis.traveller(atom).is_some() {
+                continue;
+            }
+            if world.domain.relations.has(&atom.predicate) {
+                index.ordered.entry(&atom.args[0]).or_default().push(atom);
                 continue;
             }
             for arg in &atom.args {
@@ -264,7 +271,13 @@ impl<'a> Index<'a> {
             view.shown.extend(&analysis.places);
         }
         let places = view.places_for(goal.lot.objects.iter());
-        view.shown.extend(goal.given.iter().flat_map(|literal| &literal.atom.args));
+        // Without the facts that order them, the objects of earlier jobs do not matter.
+        let related = BTreeSet::from_iter(
+            goal.things.iter().flat_map(|it| analysis.world.domain.relations.related(it)),
+        );
+        view.shown.extend(
+            goal.given.iter().flat_map(|literal| &literal.atom.args).filter(|it| !related.contains(it)),
+        );
         // An earlier job that is done is no longer among the given facts.
         view.shown.extend(goal.lot.objects.iter().filter_map(|object| self.guarding.get(object)).flatten());
         let mut ways = Vec::new();
@@ -378,7 +391,9 @@ impl<'v> View<'v> {
         let state = &self.sandbox.state;
         let changed =
             self.sandbox.log.iter().map(|delta| &delta.atom).filter(|atom| atom.args.contains(object));
-        let all = self.index.about.get(object).into_iter().flatten().copied().chain(changed);
+        // In a project, a bid takes the earlier jobs as done.
+        let ordered = self.index.ordered.get(object).filter(|_| !analysis.is_project);
+        let all = self.index.about.get(object).into_iter().chain(ordered).flatten().copied().chain(changed);
         let is_foreign = |arg: &Name| {
             analysis.owner(arg).is_some_and(|member| !self.shown.contains(analysis.model.name(member)))
         };

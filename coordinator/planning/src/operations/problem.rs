@@ -7,12 +7,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::GroundAction;
 use lamma_schedule as schedule;
 use lamma_schedule::Worth;
 use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
 use lamma_structure::{Battery, Edge, Interval, JobId, Paths, Place, Refill, RobotId, Time, personal};
 
-use super::analysis::Analysis;
+use super::analysis::{Analysis, Goal};
 use super::chain::Work;
 use super::changeovers::{Changeovers, Sequence, SetupStep};
 use super::demands::{Counter, Demands};
@@ -48,6 +50,8 @@ pub(crate) struct Frame {
     /// For each robot: when it can begin, and where it must end.
     pub ready: Vec<Time>,
     pub ends: Vec<Option<Place>>,
+    /// The robots whose final places are out of reach, with those places. They go as far as they can after their jobs.
+    pub homeward: Vec<(RobotId, Place)>,
     /// For each job: when it must be done.
     pub deadlines: Vec<Option<Time>>,
     /// Whether new jobs wait for the kept ones.
@@ -65,6 +69,11 @@ pub(crate) struct Frame {
     pub changeovers: Changeovers,
     /// Whether the schedule is carried out as it is, so that it is worth polishing.
     pub is_final: bool,
+    pub repair: schedule::Repair,
+    /// See [`Request::spread`](crate::plan::request::Request::spread).
+    pub spread: f64,
+    /// The makespan below which a schedule is worth routing and replaying, if another plan is at hand.
+    pub to_beat: Option<Time>,
 }
 
 /// A problem, and what its numbers stand for.
@@ -107,7 +116,7 @@ struct Translator<'a> {
 
 pub(super) fn translate<'a>(
     analysis: &'a Analysis<'a>,
-    jobs: &'a [Vec<Recipe>],
+    (goals, jobs): (&[Goal], &'a [Vec<Recipe>]),
     paths: &mut Paths<'_>,
     frame: &'a Frame,
     settings: Settings,
@@ -124,12 +133,16 @@ pub(super) fn translate<'a>(
     for (id, (recipes, deadline)) in JobId::each(jobs.iter().zip(&frame.deadlines)) {
         let (after, worth) = (frame.order[id].clone(), frame.worths[id]);
         let follows = frame.follows.get(id.0).cloned().unwrap_or_default();
-        let mut job = schedule::Job { after, follows, worth, recipes: Vec::new() };
+        let (wait, ready) = wait_of(analysis, &goals[id]);
+        let mut job = schedule::Job { after, follows, wait, worth, recipes: Vec::new() };
         let urgency = if worth == Worth::IMPLIED { 0.0 } else { urgency };
         let mut modes = Vec::new();
         for recipe in recipes {
             let (mut subjobs, own): (Vec<_>, Vec<_>) =
                 recipe.subjobs.iter().map(|subjob| translator.subjob(subjob, *deadline)).unzip();
+            for mode in subjobs.iter_mut().flat_map(|subjob| &mut subjob.modes) {
+                mode.operations[0].earliest = mode.operations[0].earliest.max(ready);
+            }
             let last_modes = subjobs.last_mut().into_iter().flat_map(|subjob| &mut subjob.modes);
             last_modes.filter_map(|mode| mode.operations.last_mut()).for_each(|last| last.urgency = urgency);
             job.recipes.push(schedule::Recipe { subjobs, is_crew: recipe.is_crew });
@@ -170,10 +183,28 @@ pub(super) fn translate<'a>(
     }
     problem.makespan_weight = makespan_weight;
     problem.moves_initial = settings.moves_jobs;
+    (problem.repair, problem.spread) = (frame.repair, frame.spread);
     problem.is_polished = frame.is_final;
     problem.robots = robots;
     problem.initial_first = frame.kept_first;
     translation
+}
+
+/// The ticks that a job waits after the jobs before it, and its earliest start if those are done or running.
+fn wait_of(analysis: &Analysis<'_>, goal: &Goal) -> (Time, Time) {
+    let (mut wait, mut since) = (0, 0);
+    for step in &goal.waits {
+        wait = wait.max(analysis.map.clock.ticks(step.end) + 1);
+        let action = analysis.world.instantiate(&step.act);
+        since = since.max(action.map_or(0, |action| released(analysis, &action, &[])));
+    }
+    (wait, since + wait)
+}
+
+/// When the running steps let a step start.
+fn released(analysis: &Analysis<'_>, action: &GroundAction, pools: &[&GroundAtom]) -> Time {
+    let ticks = analysis.map.clock.ticks(release(analysis.model, action, pools));
+    if ticks > 0 { ticks + analysis.gap() } else { 0 }
 }
 
 /// The scheduler's costs of a tick of makespan and of a tick until a job's end, from the metric's cost of a tick.
@@ -352,7 +383,7 @@ impl<'a> Translator<'a> {
             _ => None,
         };
         let pools = Vec::from_iter(operation.demands.pools.iter().map(|(counter, _)| counter));
-        action.map_or(0, |action| analysis.map.clock.ticks(release(analysis.model, &action, &pools)))
+        action.map_or(0, |action| released(analysis, &action, &pools))
     }
 
     fn network(

@@ -60,7 +60,7 @@ impl Reserves {
         let battery = map.graph(robot).battery.as_ref().filter(|battery| !battery.refills.is_empty())?;
         let charge = charge(analysis, robot, state)?;
         let slack = charge - map.reserve(map.graph_of[robot], map.starts[robot]);
-        let is_binding = request.is_online && map.is_mobile(robot) && slack >= -TOLERANCE;
+        let is_binding = request.keeps_reserves() && map.is_mobile(robot) && slack >= -TOLERANCE;
         let mut reserve = Reserve { is_binding, ..Reserve::default() };
         let mut wanted = Vec::from_iter(ending.iter().filter_map(|lot| least_charge(analysis, lot, robot)));
         let edges = &map.graph(robot).edges;
@@ -118,7 +118,7 @@ pub(crate) fn stranding(
     plan: &Plan,
     policy: Option<EnergyPolicy>,
 ) -> Option<Stranding> {
-    if !request.is_online || request.leaves_charge_to_dispatcher || model.start.values.is_empty() {
+    if !request.keeps_reserves() || request.leaves_charge_to_dispatcher || model.start.values.is_empty() {
         return None;
     }
     let analysis = Analysis::new(request, model, &model.start, &[]).ok()?;
@@ -181,7 +181,7 @@ pub fn lacks_reserve_in_traffic(request: &Request) -> Option<bool> {
     )
 }
 
-fn charge(analysis: &Analysis<'_>, robot: RobotId, state: &WorldState) -> Option<f64> {
+pub(super) fn charge(analysis: &Analysis<'_>, robot: RobotId, state: &WorldState) -> Option<f64> {
     let battery = analysis.map.graph(robot).battery.as_ref()?;
     Some(battery.level(analysis.name(robot), state)? - battery.floor)
 }

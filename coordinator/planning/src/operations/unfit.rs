@@ -61,6 +61,8 @@ pub enum Unfit {
     /// The router is incomplete, and may give up on tight windows, batteries or dead ends.
     #[error("no collision-free routes were found")]
     NoRoutes,
+    #[error("its schedule is no shorter than the plan at hand")]
+    NoBetter,
     /// Even without traffic, the robot lacks the way, the charge or the time for a stop.
     #[error("{robot} cannot reach one of its stops")]
     Unreachable { robot: Name },

@@ -94,6 +94,7 @@ impl Market<'_> {
             origin,
             left_out,
             has_chosen: report.has_chosen,
+            relays: report.schedule.iter().flat_map(|it| it.relays.iter().cloned()).collect(),
             unrestored: Vec::new(),
             has_traffic: report.has_traffic,
             allocator: report.allocator,

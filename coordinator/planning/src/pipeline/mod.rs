@@ -4,6 +4,7 @@ mod concern;
 mod constrained;
 mod delays;
 mod explain;
+mod hand_overs;
 mod on_request;
 mod overlaps;
 mod recharging;
@@ -83,6 +84,13 @@ fn plan<'a>(
                 && overlaps::is_cheaper(request, &whole, &planned)
             {
                 planned = whole;
+            }
+        }
+        for goal in hand_overs::candidates(request, &planned) {
+            let mut wider = hand_overs::request_with(request, &planned, &goal);
+            wider.time = countdown.left().map_or(request.time, |left| left / 2);
+            if let Ok(found) = allocate_and_improve(&wider, Search::Full, exchange, cancel).await {
+                planned = hand_overs::adopted(planned, found, &goal);
             }
         }
         if let Some(mut other) = tidy::with_other_robots(request, &planned) {

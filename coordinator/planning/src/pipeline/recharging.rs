@@ -16,13 +16,13 @@ use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::draft::Draft;
 use crate::plan::model::Model;
-use crate::plan::request::Request;
+use crate::plan::request::{Request, Sequel};
 
 /// Each repair is for one robot, and takes a whole auction.
 const MOST_REPAIRS: usize = 4;
 
 /// The plan, or in a standing team another one in its place, which leaves each robot its reserve. If there is none at the
-/// team's drain factor, one at the model's own drain has to do.
+/// team's drain factor, one at the model's own drain has to do. A run that cannot wait for a better plan takes this one.
 pub(super) async fn with_reserves(
     market: &Market<'_>,
     report: &Report,
@@ -43,6 +43,9 @@ pub(super) async fn with_reserves(
         })
     };
     let Some(mut stranded) = strands(&plan, request.energy) else { return Ok(plan) };
+    if request.sequel == Sequel::Possible {
+        return Ok(plan);
+    }
     let mut last_resort = None;
     let mut lowered = request.clone();
     for _ in 0..request.energy.map_or(0, |_| MOST_REPAIRS) {

@@ -2,7 +2,8 @@
 //!
 //! The *quick repair* keeps what still works of the last plan, and adds the other jobs. The allocators and improvers of
 //! a first plan then start from it, with an effort that follows the share of new jobs. Their plan replaces the quick
-//! repair for the robots that the event concerns, and only if it is clearly better.
+//! repair for the robots that the event concerns, and only if it is clearly better. In a project, the scheduler does all this
+//! by itself, on one problem.
 
 use std::collections::BTreeSet;
 
@@ -10,9 +11,10 @@ use lamma_planner::Countdown;
 
 use super::concern::{self, work_steps};
 use super::{allocators, improve};
-use crate::allocators::attempts::{Attempts, Sold};
-use crate::allocators::insertion::{to_beat, value};
+use crate::allocators::attempts::{Attempts, Failure, Sold};
+use crate::allocators::insertion::{WORTHWHILE, to_beat, value};
 use crate::allocators::report::{Report, ScheduleReport, Shape};
+use crate::allocators::scheduler::effort::{REPAIR, earned_effort};
 use crate::bidding::market::Market;
 use crate::bidding::stage_log::{StageEntry, StageTimer};
 use crate::improvers::reinsertion::time_left;
@@ -22,18 +24,15 @@ use crate::plan::request::{Request, Scope};
 use crate::plan::stages::PlanningStage;
 use crate::plan::team_plan::ground_act;
 
-/// Each new job earns so many times its share of a first plan's effort. A series of arrivals then costs a small
-/// multiple of one plan for all of them.
-const EFFORT_PER_JOB: f64 = 2.0;
-/// The least share of a first plan's effort.
-const LEAST_EFFORT: f64 = 0.1;
+/// In a plan of more steps, replaying them costs more than the search does.
+const MANY_STEPS: usize = 2_000;
 
 /// The request for the quick repair alone. `None` if the request is no repair, or if its repair is not to be improved.
 pub(super) fn quick_request(request: &Request) -> Option<Request> {
     let is_repair = !request.kept.is_empty() || !request.arrived.is_empty();
     let may_replan =
         request.improvement.is_some() && request.scope != Scope::KeptOnly && !request.has_own_method();
-    (is_repair && may_replan).then(|| Request { improvement: None, ..request.clone() })
+    (is_repair && may_replan).then(|| Request { improvement: None, may_revise: true, ..request.clone() })
 }
 
 /// The robots and lots of a plan's work that the last plan did not have.
@@ -64,8 +63,10 @@ pub(super) fn request(
     // Searching again for a goal that is not proved unreachable would take as long as the quick repair has, in vain.
     let is_complete = market.task.left_out.values().all(|part| part.proved);
     // After an arrival, the scheduler moves kept jobs itself, so it has tried all that a new plan could do with such jobs.
-    let is_searched = report.is_scheduled_as(Shape::Plain) && !asked.arrived.is_empty();
-    let is_free = market.model.minimises_makespan() && plan.makespan() <= time_left(&asked.kept);
+    let is_searched = report.is_scheduled_as(Shape::Plain) && !asked.arrived.is_empty()
+        || report.unscheduled.is_none() && report.schedule.as_ref().is_some_and(|it| it.is_revised);
+    // To be clearly better, a new plan would have to beat the last one, which had less to cope with.
+    let is_free = market.model.minimises_makespan() && WORTHWHILE * plan.makespan() <= time_left(&asked.kept);
     // A new plan would be shorter only because it keeps a late load on board.
     let sets_loads_down = report.schedule.as_ref().is_some_and(|it| it.sets_loads_down);
     if new.robots.is_empty() || !is_complete || is_searched || is_free || sets_loads_down {
@@ -73,11 +74,14 @@ pub(super) fn request(
     }
     let open =
         market.task.wanted().filter(|&lot| !market.task.lots[lot].holds(market.model, &market.model.start));
-    let share = EFFORT_PER_JOB * new.lots.len() as f64 / open.count().max(1) as f64;
+    let share = earned_effort(new.lots.len(), open.count()).max(REPAIR);
     Some(Request {
         kept: Vec::new(),
         may_resume: false,
-        replanning: Some(share.clamp(LEAST_EFFORT, 1.0)),
+        replanning: Some(share),
+        // In a small task, the improvers may make more of a plan that is longer at first.
+        to_beat: (market.model.minimises_makespan() && plan.steps.len() > MANY_STEPS)
+            .then(|| WORTHWHILE * plan.makespan()),
         // Half of the time is kept for carrying out the quick repair, in case no better plan is found.
         time: countdown.left().map_or(asked.time, |left| left / 2),
         ..asked.clone()
@@ -142,8 +146,10 @@ async fn allocate<'a>(attempts: &mut Attempts<'a>, quick: &Sold<'a>) -> Option<S
         } else if stage.is_off() {
             continue;
         }
-        if let Ok(sold) = allocator.allocate(attempts).await {
-            return Some(sold);
+        match allocator.allocate(attempts).await {
+            Ok(sold) => return Some(sold),
+            Err(Failure::Final(_)) if attempts.request.to_beat.is_some() => break,
+            Err(_) => {}
         }
     }
     None

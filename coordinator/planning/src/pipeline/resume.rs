@@ -1,6 +1,8 @@
 //! Going on with the last plan. If its remaining steps still reach the goal, as when a failed step can be repeated, no robot
 //! gets other work, and only the steps that depend on the trouble start later.
 
+use std::collections::BTreeSet;
+
 use lamma_timeline::PlannedStep;
 
 use crate::allocators::attempts::{Attempts, Sold};
@@ -8,6 +10,7 @@ use crate::allocators::report::Report;
 use crate::mission::result::Origin;
 use crate::plan::Plan;
 use crate::plan::draft::Draft;
+use crate::plan::lots::Lot;
 use crate::plan::request::KeptStep;
 use crate::plan::team_plan::ground_act;
 
@@ -17,6 +20,11 @@ pub(super) const RESUMED: &str = "resumed";
 pub(super) fn resume<'a>(attempts: &Attempts<'a>) -> Option<Sold<'a>> {
     let (request, model) = (attempts.request, attempts.model);
     if !request.may_resume || request.has_own_method() || request.delays.values().any(|delay| delay.is_new) {
+        return None;
+    }
+    let served = BTreeSet::from_iter(request.kept.iter().flat_map(|step| &step.subgoals));
+    let is_new = |lot: &Lot| !served.contains(&lot.subgoal) && !lot.holds(model, &model.start);
+    if !request.arrived.is_empty() && attempts.lots.iter().any(is_new) {
         return None;
     }
     let planned = |step: &KeptStep| {

@@ -16,7 +16,7 @@ use crate::jobs::{Cause, Reason, Wording};
 impl DecomposedTask<'_> {
     pub(crate) fn wording(&self) -> Wording<'_> {
         let rounding = Rounding { is_in_seconds: self.model.timing.is_in_seconds };
-        Wording { jobs: &self.request.jobs, rounding }
+        Wording { jobs: &self.request.jobs, rounding, gap_allowance: self.model.timing.gap_allowance }
     }
 
     /// Why a lot is left out, for the end of an auction that has no plan.
@@ -46,24 +46,26 @@ impl DecomposedTask<'_> {
         }
     }
 
+    /// Whether all robots that could do a job are lost, or too near the ends of their shifts.
+    pub(crate) fn is_unmanned(&self, lot: &Lot) -> bool {
+        let Some(fact) = only_fact(&lot.goal) else { return false };
+        let (model, index, earliest_end) = (self.model, self.index(), self.earliest_end(&fact));
+        let has_time = |member| index.shift_end(model.name(member)).is_none_or(|end| end > earliest_end);
+        !self.request.available.iter().any(|&member| has_time(member) && is_able(model, index, member, &fact))
+    }
+
+    fn earliest_end(&self, fact: &GroundAtom) -> f64 {
+        self.request.now + self.index().least_work(fact, &self.request.state)
+    }
+
     /// The cause for a job that has its robots, but follows one whose robots are all lost or at the ends of their shifts.
     fn unmanned_predecessor(&self, lot: &Lot) -> Option<Cause> {
         let (request, model) = (self.request, self.model);
-        let is_unmanned = |lot: &Lot| {
-            let Some(fact) = only_fact(&lot.goal) else { return false };
-            let earliest_end = request.now + self.index().least_work(&fact, &request.state);
-            let has_time =
-                |member| self.index().shift_end(model.name(member)).is_none_or(|end| end > earliest_end);
-            !request
-                .available
-                .iter()
-                .any(|&member| has_time(member) && is_able(model, self.index(), member, &fact))
-        };
-        if is_unmanned(lot) {
+        if self.is_unmanned(lot) {
             return None;
         }
         let jobs = project_jobs(model, &model.start, &request.subgoals, vec![lot.clone()], Division::All);
-        let first = jobs.iter().map(|job| &job.lot).find(|lot| is_unmanned(lot))?;
+        let first = jobs.iter().map(|job| &job.lot).find(|lot| self.is_unmanned(lot))?;
         Some(Cause::Predecessor { name: self.job_name(first), cause: Box::new(self.no_robot(first, false)) })
     }
 
@@ -82,7 +84,7 @@ impl DecomposedTask<'_> {
         let (mut lost, mut shifts) = (Vec::new(), Vec::new());
         let (request, model, index) = (self.request, self.model, self.index());
         let Some(fact) = only_fact(&lot.goal) else { return Cause::NoRobot { lost, shifts, needs_crew } };
-        let earliest_end = request.now + index.least_work(&fact, &request.state);
+        let earliest_end = self.earliest_end(&fact);
         for &member in &request.lost {
             if is_able(model, index, member, &fact) {
                 lost.push(model.name(member).clone());

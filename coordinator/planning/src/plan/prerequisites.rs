@@ -9,7 +9,7 @@ use lamma_bidding::guard_of;
 use lamma_bidding::schema::{conjuncts, effects};
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Term};
 use lamma_pddl::{Name, substitute};
-use lamma_planner::{GroundCondition, Literal, WorldState};
+use lamma_planner::{GroundAct, GroundCondition, Literal, WorldState};
 use lamma_roles::Role;
 use lamma_structure::requirements;
 
@@ -39,6 +39,15 @@ type Pattern = Vec<Option<Name>>;
 
 /// The values of some variables of an action.
 type Bound<'a> = BTreeMap<&'a Name, Name>;
+
+/// A step without a robot that only lets time pass, such as the drying of paint.
+#[derive(Clone, Debug)]
+pub(crate) struct Wait {
+    /// With any robot as its first argument.
+    pub act: GroundAct,
+    /// Counted from the end of the work before it, with the waits between them.
+    pub end: f64,
+}
 
 pub(super) struct Prerequisites<'a> {
     model: &'a Model,
@@ -75,8 +84,48 @@ impl<'a> Prerequisites<'a> {
             || load.is_some_and(|load| !lot.objects.contains(load) && self.model.member(load).is_none())
     }
 
+    /// The prerequisites that take work, and those that only waits bring about. Each wait comes after those that it needs.
+    pub fn with_waits(&mut self, literal: &Literal) -> (BTreeSet<Literal>, Vec<(Literal, Wait)>) {
+        self.behind_waits(literal, &mut vec![literal.clone()])
+    }
+
+    /// `path` has the literals that need this one, so that a cycle ends.
+    fn behind_waits(
+        &mut self,
+        literal: &Literal,
+        path: &mut Vec<Literal>,
+    ) -> (BTreeSet<Literal>, Vec<(Literal, Wait)>) {
+        let (mut work, mut waits) = (BTreeSet::new(), Vec::new());
+        for earlier in self.of(literal) {
+            let Some(mut wait) = self.wait_for(&earlier).filter(|_| !path.contains(&earlier)) else {
+                work.insert(earlier);
+                continue;
+            };
+            path.push(earlier.clone());
+            let (its_work, its_waits) = self.behind_waits(&earlier, path);
+            path.pop();
+            wait.end += its_waits.iter().map(|(_, it)| it.end).fold(0.0, f64::max);
+            work.extend(its_work);
+            waits.extend(its_waits.into_iter().chain([(earlier, wait)]));
+        }
+        (work, waits)
+    }
+
+    /// The only step that achieves a literal, if it is the equipment's and takes nothing away.
+    fn wait_for(&self, Literal { atom, holds }: &Literal) -> Option<Wait> {
+        let (model, mut achievers) = (self.model, self.achievers(&atom.predicate, *holds));
+        let (action, _) = achievers.next().filter(|_| achievers.next().is_none())?;
+        let only_adds = action.effect.conjuncts().iter().all(|effect| matches!(effect, Effect::Add(_)));
+        let is_wait = only_adds && model.team.is_equipment_action(&action.name) && !model.timing.is_empty();
+        let mut args = is_wait.then(|| bindings_achieving(action, atom, *holds).pop())??;
+        args[0] = Some(model.team.members.iter().find(|member| member.can(&action.name))?.name.clone());
+        let act = GroundAct { action: action.name.clone(), args: args.into_iter().collect::<Option<_>>()? };
+        let end = model.interpreter.duration(self.state, &model.step(&act)?.action).ok()?;
+        Some(Wait { act, end })
+    }
+
     /// The prerequisites that do not hold yet. A literal that holds has none.
-    pub fn of(&mut self, literal: &Literal) -> BTreeSet<Literal> {
+    fn of(&mut self, literal: &Literal) -> BTreeSet<Literal> {
         if !self.known.contains_key(literal) {
             let pattern = Vec::from_iter(literal.atom.args.iter().cloned().map(Some));
             let mut all = self.of_pattern((&literal.atom.predicate, literal.holds), &pattern, DEPTH);

@@ -10,7 +10,7 @@ use lamma_planner::{GroundCondition, Literal, WorldState};
 
 use super::lots::Lot;
 use super::model::Model;
-use super::prerequisites::{Prerequisites, literals_of};
+use super::prerequisites::{Prerequisites, Wait, literals_of};
 use super::task::DecomposedTask;
 use crate::jobs::index::only_fact;
 use crate::mission::understand::Subgoal;
@@ -26,6 +26,8 @@ pub(crate) struct ProjectJob {
     /// The jobs that end before it starts, and the literals that it needs of them.
     pub after: BTreeSet<usize>,
     pub given: BTreeSet<Literal>,
+    /// What lies between those jobs and this one.
+    pub waits: Vec<Wait>,
 }
 
 /// Which lots of several facts become a job for each.
@@ -55,7 +57,7 @@ pub(crate) fn project_jobs(
         let mut open = if is_shared || division == Division::All { own.clone() } else { Vec::new() };
         let (mut has_order, mut implied) = (false, Vec::new());
         while let Some(fact) = open.pop() {
-            for earlier in prerequisites.of(&fact) {
+            for earlier in prerequisites.with_waits(&fact).0 {
                 has_order |= own.contains(&earlier);
                 if prerequisites.can_be_a_job(&earlier, &lot) && known.insert(earlier.clone()) {
                     implied.push(earlier.clone());
@@ -68,6 +70,7 @@ pub(crate) fn project_jobs(
             source,
             after: BTreeSet::new(),
             given: BTreeSet::new(),
+            waits: Vec::new(),
         };
         let part = |literal| Lot::new(model, lot.subgoal, GroundCondition::Literal(literal));
         jobs.extend(implied.into_iter().rev().map(|fact| job(part(fact), true)));
@@ -87,9 +90,14 @@ pub(crate) fn project_jobs(
         job_of.extend(literals_of(&job.lot).into_iter().map(|fact| (fact, index)));
     }
     for (index, job) in jobs.iter_mut().enumerate() {
-        for fact in literals_of(&job.lot).iter().flat_map(|fact| prerequisites.of(fact)) {
-            if let Some(&other) = job_of.get(&fact).filter(|&&other| other != index) {
-                job.after.insert(other);
+        for (work, waits) in literals_of(&job.lot).iter().map(|fact| prerequisites.with_waits(fact)) {
+            let needed = work.into_iter().map(|fact| (fact, None));
+            for (fact, wait) in needed.chain(waits.into_iter().map(|(fact, wait)| (fact, Some(wait)))) {
+                match (job_of.get(&fact), wait) {
+                    (Some(&other), _) if other != index => drop(job.after.insert(other)),
+                    (None, Some(wait)) => job.waits.push(wait),
+                    _ => continue,
+                }
                 job.given.insert(fact);
             }
         }

@@ -10,6 +10,7 @@ use lamma_pddl::{Compiled, Formula, Name, TaskConstraints, Timing};
 use lamma_planner::{GroundAct, MakespanLimits, Monitors, WorldState};
 use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
+use lamma_structure::Recogniser;
 use lamma_structure::energy::EnergyPolicy;
 use serde::{Deserialize, Serialize};
 
@@ -65,7 +66,8 @@ pub struct Request {
     pub excluded: BTreeSet<(usize, usize)>,
     /// What is left of the last plan, in a valid order.
     pub kept: Vec<KeptStep>,
-    /// The same steps where the router is to start from their routes. Unlike `kept`, they bind no job to its robot.
+    /// Those steps, and the ones of reopened jobs, where the scheduler and the router are to start from them. Unlike `kept`,
+    /// they bind no job to its robot.
     pub routed: Vec<KeptStep>,
     /// In a run with arrivals: when each sub-goal has arrived, by its id.
     pub arrived: BTreeMap<String, f64>,
@@ -83,9 +85,18 @@ pub struct Request {
     pub may_resume: bool,
     /// Set while the allocators and improvers try to beat a quick repair: their share of a first plan's effort.
     pub replanning: Option<f64>,
+    /// Meanwhile: the makespan that a new plan has to stay below, if it is judged by that.
+    pub to_beat: Option<f64>,
+    /// Set in a quick repair: the scheduler may move kept jobs where that is clearly better.
+    pub may_revise: bool,
+    /// The standard deviation of the steps' real durations, as a share of the planned ones.
+    pub spread: f64,
+    /// Shared by the requests of one team.
+    pub recogniser: Arc<Recogniser>,
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
+    pub sequel: Sequel,
     /// How much charge a standing team's robots keep.
     pub energy: Option<EnergyPolicy>,
     /// The dispatcher checks the plan's charges and adds the recharges that it lacks, so no plan is rejected for them here.
@@ -151,6 +162,11 @@ impl Request {
             running: Vec::new(),
             may_resume: false,
             replanning: None,
+            to_beat: None,
+            may_revise: false,
+            spread: 0.0,
+            recogniser: Arc::default(),
+            sequel: Sequel::Awaited,
             scope: Scope::Everything,
             is_online: false,
             energy: None,
@@ -195,6 +211,16 @@ impl Request {
     /// Whether the plan is wanted quickly rather than well, since more work will soon replace it.
     pub(crate) fn is_provisional(&self) -> bool {
         self.is_online && self.replanning.is_none()
+    }
+
+    /// Whether each robot has to keep the charge to reach a charger.
+    pub(crate) fn keeps_reserves(&self) -> bool {
+        self.is_online && self.sequel != Sequel::None
+    }
+
+    /// Whether an earlier plan has been under way.
+    pub(crate) fn is_repair(&self) -> bool {
+        self.now > 0.0 || self.replanning.is_some() || !self.kept.is_empty()
     }
 
     /// The multiple of their normal work that searches get.
@@ -307,6 +333,17 @@ impl std::str::FromStr for Effort {
     }
 }
 
+/// The work that follows an online plan. It decides what becomes of a plan that strands a robot, if no other is found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sequel {
+    /// More will come, and the team can wait for it. Such a plan is refused.
+    Awaited,
+    /// More may come, but waiting could cost a job. Such a plan is the last resort.
+    Possible,
+    /// Nothing follows, so no robot needs a reserve.
+    None,
+}
+
 /// How much of the goal a plan must reach.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
@@ -346,6 +383,8 @@ pub struct Planned {
     pub left_out: Vec<LeftOut>,
     /// Whether the scheduler has chosen what is left out, so that no required job has given way to an optional one.
     pub has_chosen: bool,
+    /// The goals of those of them that no single robot can deliver in time, but several might.
+    pub relays: Vec<Condition>,
     /// The goals of those of them that the user's allocator has given to no robot.
     pub withheld: Vec<(Condition, Withheld)>,
     pub unrestored: Vec<Unrestored>,

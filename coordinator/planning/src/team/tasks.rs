@@ -21,6 +21,7 @@ impl Team {
             predicates: Vec::new(),
             functions: Vec::new(),
             actions: Vec::new(),
+            relations: Default::default(),
             axioms: Vec::new(),
         };
         let domain = Arc::new(nothing);

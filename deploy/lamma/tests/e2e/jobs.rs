@@ -8,7 +8,7 @@ use crate::sites::WORKSHOP;
 use crate::tools::{self, Folder, output};
 use crate::worlds::in_world;
 
-fn site(site: &Value) -> Folder {
+pub fn site(site: &Value) -> Folder {
     let folder = Folder::new("jobs");
     folder.file("site.json", &site.to_string());
     create(folder, &["--site", "site.json"])
@@ -27,20 +27,20 @@ fn shipped(name: &str) -> Folder {
     folder
 }
 
-fn run(folder: &Folder, more: &[&str]) -> Value {
+pub fn run(folder: &Folder, more: &[&str]) -> Value {
     let options = ["--bus", "inproc", "--effort", "quick", "--time-limit", "600"];
     in_world(folder, "run", &[more, &options].concat()).1
 }
 
-fn rows(result: &Value) -> &[Value] {
+pub fn rows(result: &Value) -> &[Value] {
     result["jobs"].as_array().unwrap_or_else(|| panic!("{result}"))
 }
 
-fn row<'a>(result: &'a Value, name: &str) -> &'a Value {
+pub fn row<'a>(result: &'a Value, name: &str) -> &'a Value {
     rows(result).iter().find(|row| row["name"] == name).unwrap_or_else(|| panic!("no {name} in {result}"))
 }
 
-fn reason<'a>(result: &'a Value, name: &str) -> &'a str {
+pub fn reason<'a>(result: &'a Value, name: &str) -> &'a str {
     row(result, name)["reason"].as_str().unwrap_or_else(|| panic!("{name} has no reason in {result}"))
 }
 
@@ -145,24 +145,6 @@ fn a_missed_final_place_is_explained_by_the_shift() {
     let result = run(&folder, &["--fault", "slow r1 at time 100 by 12"]);
     let why = result["reason"].as_str().unwrap();
     assert!(why.contains("final place depot") && why.contains("shift") && !why.contains('('), "{why}");
-}
-
-#[test]
-fn a_robot_that_cannot_get_home_costs_no_other_job() {
-    let job = |at: &str| json!({"at": at, "reward": 5});
-    let folder = site(&json!({
-        "places": {"home": [0, 0], "ward": [100, 0], "hall": [0, 30]},
-        "kinds": {"nurse": {}, "cleaner": {"skills": ["mop"]}},
-        "robots": {
-            "nina": {"kind": "nurse", "at": "ward", "end": "home", "shift": [0, 110]},
-            "carl": {"kind": "cleaner", "at": "home"},
-        },
-        "work": {"mop": {"takes": 20}},
-        "jobs": {"mop floor1": job("hall"), "mop floor2": job("home"), "mop floor3": job("ward")},
-    }));
-    let result = run(&folder, &["--fault", "pause nina at time 5 for 20"]);
-    assert!(rows(&result).iter().all(|row| row["state"] == "done"), "{result}");
-    assert!(result["reason"].as_str().unwrap().contains("nina to its final place home"), "{result}");
 }
 
 #[test]

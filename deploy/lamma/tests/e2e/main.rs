@@ -52,6 +52,7 @@ mod planner;
 mod privacy;
 mod ranking;
 mod released;
+mod repairs;
 mod report;
 mod resuming;
 mod runs;

@@ -372,7 +372,7 @@ pub fn coordinator_parts(
     let mut options = spec.options.coordinator.clone();
     options.is_model_alone = spec.lm.alone && spec.lm.spec != "offline";
     options.is_sequenced = Clock::of(spec, folder)?.has_timed_events()?;
-    options.has_noise = noise::variations(spec).next().is_some();
+    options.spread = noise::variations(spec).map(|it| it.spread).fold(0.0, f64::max);
     options.has_failure_rate = spec.inject.iter().any(|fault| matches!(fault, Fault::Failures(_)));
     let machine = machine
         .map_err(Failure::fault)?

@@ -40,6 +40,7 @@ pub fn union(parts: &[Part]) -> Result<TeamTask, TeamTaskError> {
             predicates: signatures(parts, |domain| &domain.predicates)?,
             functions: signatures(parts, |domain| &domain.functions)?,
             actions,
+            relations: Default::default(),
             axioms: Vec::new(),
         },
         init: init(parts)?,

@@ -38,6 +38,7 @@ impl Parser {
             predicates: Vec::new(),
             functions: Vec::new(),
             actions: Vec::new(),
+            relations: Default::default(),
             axioms: Vec::new(),
         };
         let mut seen = HashMap::new();

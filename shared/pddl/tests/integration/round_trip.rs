@@ -181,7 +181,7 @@ prop_compose! {
         actions in vec(action(), 0..3),
         axioms in vec((signature(), condition()).prop_map(|(head, body)| Axiom { head, body }), 0..2),
     ) -> Domain {
-        Domain { name, requirements, types, constants, predicates, functions, actions, axioms }
+        Domain { relations: Default::default(), name, requirements, types, constants, predicates, functions, actions, axioms }
     }
 }
 

@@ -1,13 +1,14 @@
 //! Replacing variables by objects, in one action or one condition at a time.
 
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{
     Action, AssignOp, Atom, Comparison, Condition, Effect, FunctionTerm, GroundAtom, NumericExpr, Term,
     TypedName,
 };
+use lamma_pddl::{Name, selector};
 
 use super::Interpreter;
 use super::condition::Unmet;
@@ -241,19 +242,51 @@ impl<'i> Grounder<'i> {
     ) -> Option<GroundCondition> {
         let mut ground = Vec::new();
         let mut decided = false;
-        self.for_each(params, &mut |grounder| {
+        let mut visit = |grounder: &mut Self| {
             if !decided {
                 let part = grounder.condition(body, positive)?;
                 decided = join(&mut ground, part, conjunction);
             }
             Some(())
-        })?;
+        };
+        let is_forall = positive == conjunction;
+        match self.selected(params, body).filter(|_| is_forall) {
+            Some(instances) => self.for_each_of(params, instances, &mut visit)?,
+            None => self.for_each(params, &mut visit)?,
+        }
         Some(match (decided, conjunction) {
             (true, true) => GroundCondition::FALSE,
             (true, false) => GroundCondition::TRUE,
             (false, true) => single_or(ground, GroundCondition::And),
             (false, false) => single_or(ground, GroundCondition::Or),
         })
+    }
+
+    /// The only instances in which the body of a `forall` can be false, if a known relation selects them.
+    fn selected(&self, params: &[TypedName], body: &Condition) -> Option<&'i BTreeSet<Vec<Name>>> {
+        let atom = selector(params, body)?;
+        self.interpreter.relations.of_subject(&atom.predicate, self.term(&atom.args[0]))
+    }
+
+    /// Calls `visit` with each of these bindings whose objects exist and suit the parameters.
+    fn for_each_of(
+        &mut self,
+        params: &[TypedName],
+        instances: &BTreeSet<Vec<Name>>,
+        visit: &mut dyn FnMut(&mut Self) -> Option<()>,
+    ) -> Option<()> {
+        let (interpreter, outer) = (self.interpreter, self.bindings.len());
+        let suits = |(param, object): (&TypedName, &Name)| match &param.types[..] {
+            [] => interpreter.has_object(object),
+            types => types.iter().any(|kind| interpreter.is_of_type(object, kind)),
+        };
+        for objects in instances.iter().filter(|objects| params.iter().zip(*objects).all(suits)) {
+            self.bindings.extend(params.iter().map(|param| param.name.clone()).zip(objects.iter().cloned()));
+            let done = visit(self);
+            self.bindings.truncate(outer);
+            done?;
+        }
+        Some(())
     }
 
     /// Calls `visit` with every binding of the parameters.

@@ -5,7 +5,6 @@ use super::timetable::Timetable;
 use crate::events::Kind;
 use crate::ids::{JobId, RobotId};
 use crate::model::{Recharge, resolve};
-use crate::problem::Time;
 use crate::schedule::{Activity, ActivityId, Schedule};
 
 /// Consecutive activities of one robot.
@@ -79,7 +78,7 @@ fn activities(
                 let Recharge { charger, repeats, duration, charge, .. } = stay.recharge;
                 let (site, leg) =
                     (network.chargers[charger].site, network.leg(at, network.chargers[charger].site));
-                time += Time::from(leg.time) + stay.wait;
+                time += leg.ticks() + stay.wait;
                 for &resource in &network.chargers[charger].holds {
                     summary.holders[resource].push(next(all.len(), 1));
                 }
@@ -89,7 +88,7 @@ fn activities(
             }
             let (stage, is_work) = (&project.stages[number], number == own.stage);
             let leg = network.leg(at, stage.spec.site);
-            let start = if is_work { slot.start } else { time + Time::from(leg.time) };
+            let start = if is_work { slot.start } else { time + leg.ticks() };
             // Each member of a crew stays until the slowest is done.
             let end = if is_work { slot.end } else { start + stage.spec.duration };
             if is_work && !stage.steps.is_empty() {

@@ -14,6 +14,8 @@ const ON_THE_WAY: f64 = 0.2;
 /// What a tick of lateness counts for, in ticks of makespan. An insertion pays three times as much, since it sees only
 /// the worst of the nodes that it makes late.
 const LATENESS: f64 = 3.0;
+/// So many ticks that a margin lacks count as one tick of lateness.
+const HASTE: Time = 4;
 /// An insertion pays so much on average for added time on the way, for passing the makespan, and for the slack of other
 /// nodes that it uses up. Each round draws its own prices, up to twice these.
 const DETOUR: f64 = 0.3;
@@ -49,6 +51,7 @@ pub(super) enum Aim {
 pub(super) struct Score {
     pub faults: usize,
     pub lateness: Time,
+    pub haste: Time,
     makespan: Time,
     /// What annealing follows. It has all of the above as penalties.
     pub guide: f64,
@@ -110,7 +113,8 @@ impl Aim {
     /// Needs the starts.
     pub(crate) fn score(&self, project: &Project<'_>, timetable: &Timetable) -> Score {
         let (totals, faults) = (timetable.totals, timetable.faults());
-        let (length, lateness) = (totals.makespan.max(1) as f64, totals.lateness as f64);
+        let (length, lateness) =
+            (totals.makespan.max(1) as f64, (totals.lateness + totals.haste / HASTE) as f64);
         let (makespan, guide) = match *self {
             Aim::Makespan => {
                 let (mut powers, mut on_the_way) = (0.0, 0);
@@ -134,7 +138,13 @@ impl Aim {
                 (excess, sum + per_makespan * length + per_lateness * lateness + OVER_THE_CAP * excess as f64)
             }
         };
-        Score { faults, lateness: totals.lateness, makespan, guide: guide * (1.0 + faults as f64) }
+        Score {
+            faults,
+            lateness: totals.lateness,
+            haste: totals.haste,
+            makespan,
+            guide: guide * (1.0 + faults as f64),
+        }
     }
 
     /// The usual prices, for a makespan of about `scale`.

@@ -11,7 +11,7 @@ use super::model::{Fit, Project, Variant};
 use super::timetable::{Preference, Timetable};
 use super::ways::Ways;
 use crate::Random;
-use crate::ids::JobId;
+use crate::ids::{ANYWHERE, JobId};
 use crate::model::resolve;
 use crate::problem::{Load, Time, Worth};
 
@@ -38,6 +38,8 @@ pub(super) struct Inserter {
     behind: Vec<usize>,
     /// The jobs that may have to be left out with another.
     open: Vec<JobId>,
+    /// In a debug build: the node that was inserted last, and the start that its price was based on.
+    predicted: Option<(usize, Time)>,
     work: u64,
 }
 
@@ -50,6 +52,9 @@ impl Inserter {
     /// Finds the starts, and with `has_tails` the tails too.
     pub fn time(&mut self, project: &Project<'_>, timetable: &mut Timetable, has_tails: bool) {
         timetable.find_starts(project);
+        if let Some((node, start)) = self.predicted.take() {
+            assert_eq!(timetable.slots[node].start, start, "a job starts as its price has predicted");
+        }
         if has_tails {
             timetable.find_tails(project);
         }
@@ -58,6 +63,7 @@ impl Inserter {
 
     /// Removes jobs, and plans the ways of their agents again.
     pub fn remove(&mut self, project: &Project<'_>, timetable: &mut Timetable, jobs: &[JobId]) {
+        self.predicted = None;
         self.agents.clear();
         for node in jobs.iter().flat_map(|&job| project.jobs[job].nodes.clone()) {
             self.agents.extend(timetable.slots[node].seats().map(|seat| timetable.seats[seat].agent));
@@ -360,7 +366,17 @@ impl Inserter {
         let spec = &project.jobs[job];
         let (first, variant) = (spec.nodes.start, &spec.variants[self.best.variant]);
         let gaps = std::mem::take(&mut self.best.gaps);
+        let is_checked = cfg!(debug_assertions) && is_priced_exactly(project, timetable, job, variant, &gaps);
+        let on_the_way = |timetable: &Timetable| -> Time {
+            gaps.iter().map(|gap| timetable.routes[gap.fit.agent].on_the_way).sum()
+        };
+        let predicted =
+            is_checked.then(|| on_the_way(timetable) + gaps.iter().map(|gap| gap.added).sum::<Time>());
         self.place(project, timetable, first, (&gaps, self.best.start), &variant.stations[0], random);
+        if let Some(predicted) = predicted {
+            assert_eq!(on_the_way(timetable), predicted, "a job adds the ways that its price has predicted");
+            self.predicted = Some((first, self.best.start));
+        }
         if spec.nodes.len() == 2 {
             self.time(project, timetable, true);
             self.mark_sides(project, timetable, first + 1, first + 1);
@@ -433,6 +449,25 @@ impl Inserter {
             timetable.slots[timetable.order[position]].position = position;
         }
     }
+}
+
+/// Whether the price of a choice has no estimate in it. A load's second node, a station without a gap and a step that is
+/// done anywhere all change times that the price does not follow.
+fn is_priced_exactly(
+    project: &Project<'_>,
+    timetable: &Timetable,
+    job: JobId,
+    variant: &Variant,
+    gaps: &[Gap],
+) -> bool {
+    let is_followed_anywhere = |gap: &Gap| {
+        let next = &timetable.seats[timetable.seats[gap.seat].next];
+        gap.fit.agent < project.robots() && next.site == ANYWHERE && next.node < project.nodes.len()
+    };
+    project.has_exact_prices
+        && project.jobs[job].nodes.len() == 1
+        && gaps.len() == variant.seats.len() + variant.stations[0].len()
+        && !gaps.iter().any(is_followed_anywhere)
 }
 
 /// Whether a robot can do a seat with this much more on board.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::model::{Fit, Project, Variant};
+use super::timetable::Timetable;
 use crate::events::Kind;
 use crate::ids::RobotId;
 use crate::problem::{OperationId, Time};
@@ -31,6 +32,15 @@ pub(super) fn of_schedule(project: &Project<'_>, schedule: &Schedule) -> Kept {
         }
     }
     seats(project, &operations)
+}
+
+pub(super) fn of_timetable(timetable: &Timetable) -> Kept {
+    let mut kept = Kept::new();
+    for &node in &timetable.order {
+        let seats = timetable.slots[node].seats().map(|seat| &timetable.seats[seat]);
+        kept.extend(seats.map(|seat| (node, Fit { agent: seat.agent, stage: seat.stage })));
+    }
+    kept
 }
 
 /// The seats of these operations, each of which has a robot and a rank. A job is left to the search unless all its robots

@@ -14,11 +14,14 @@
 mod activities;
 mod aim;
 mod choice;
+mod course;
 mod crew;
 mod gap;
 mod insertion;
 mod kept;
+mod margins;
 mod model;
+mod repair;
 mod ruin;
 mod search;
 mod selection;
@@ -29,7 +32,7 @@ mod timetable;
 mod ways;
 
 use crate::effort::Effort;
-use crate::ids::JobId;
+use crate::ids::{JobId, RobotId};
 use crate::problem::{NEVER, Problem};
 use crate::schedule::{NoSchedule, Schedule};
 
@@ -40,22 +43,29 @@ const MOST_POLISHED: usize = 50_000;
 pub(crate) fn is_project(problem: &Problem) -> bool {
     let mut recipes = problem.jobs.iter().flat_map(|job| &job.recipes);
     !problem.setups.is_empty()
-        || problem
-            .jobs
-            .iter()
-            .any(|job| !job.after.is_empty() || !job.follows.is_empty() || job.worth.is_optional)
+        || problem.jobs.iter().any(|job| {
+            !job.after.is_empty() || !job.follows.is_empty() || job.wait > 0 || job.worth.is_optional
+        })
         || recipes.any(|recipe| recipe.is_crew)
 }
 
 /// Whether independent jobs have deadlines, and nothing that the search of a project would ignore.
 pub(crate) fn may_choose(problem: &Problem) -> bool {
+    has_only_deadlines(problem) && problem.robots.iter().all(|robot| robot.initial.is_empty())
+}
+
+/// Whether independent jobs need margins, which only the search of a project plans.
+pub(crate) fn needs_margins(problem: &Problem) -> bool {
+    problem.spread > 0.0 && has_only_deadlines(problem) && model::Project::new(problem).is_ok()
+}
+
+fn has_only_deadlines(problem: &Problem) -> bool {
     let subjobs = problem.jobs.iter().flat_map(|job| &job.recipes).flat_map(|recipe| &recipe.subjobs);
     let operations = || subjobs.clone().flat_map(|subjob| &subjob.modes).flat_map(|mode| &mode.operations);
     let legs = || problem.networks.iter().flat_map(|network| &network.legs);
     operations().any(|operation| operation.latest < NEVER)
         && operations().all(|operation| operation.cost == 0.0)
         && legs().all(|leg| leg.cost == 0.0)
-        && problem.robots.iter().all(|robot| robot.initial.is_empty())
 }
 
 /// Whether so many independent jobs are late in a first schedule that the choice among them is all that matters.
@@ -65,8 +75,19 @@ pub(crate) fn is_overloaded(problem: &Problem, effort: Effort<'_>) -> bool {
 
 pub(crate) fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
     let project = model::Project::new(problem)?;
-    let timetable = search::search(&project, effort)?;
+    let timetable = repair::search(&project, effort)?;
     Ok(activities::schedule(&project, &timetable))
+}
+
+pub(crate) fn cannot_finish(problem: &Problem) -> Vec<RobotId> {
+    let Ok(project) = model::Project::new(problem) else { return Vec::new() };
+    let effort = Effort { factor: 0.0, seed: 0, stop: &|| false };
+    let mut best = search::Search::new(&project, kept::Kept::new(), effort).best;
+    best.find_starts(&project);
+    let is_stuck = |robot: &RobotId| {
+        best.routes[robot.0].faults > 0 || best.is_late(&project, project.origin_node(robot.0) + 1)
+    };
+    RobotId::all(project.robots()).filter(is_stuck).collect()
 }
 
 pub(crate) fn fit_alone(problem: &Problem, jobs: &[JobId]) -> Option<Vec<bool>> {

@@ -7,7 +7,7 @@ use super::stage::Stage;
 use crate::events::Kind;
 use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 use crate::model::{resolve, split};
-use crate::problem::{Load, NEVER, Network, OperationId, Problem, Time};
+use crate::problem::{Load, NEVER, Network, OperationId, Problem, Time, widened};
 use crate::schedule::NoSchedule;
 
 /// The stage of every station, and of the end of a route without a final place.
@@ -32,6 +32,8 @@ pub(super) struct Project<'a> {
     pub has_setups: bool,
     /// Whether the jobs' ends count, and not only the makespan.
     pub has_urgency: bool,
+    /// Whether gaps are priced with the true times, and not with estimates of changeovers and recharges.
+    pub has_exact_prices: bool,
 }
 
 #[derive(Default)]
@@ -69,6 +71,8 @@ pub(super) struct Node {
     pub first_seat: usize,
     pub before: Vec<usize>,
     pub after: Vec<usize>,
+    /// The least time from the ends of the nodes before it to its start.
+    pub wait: Time,
     /// What holds in every variant: the earliest start, the least duration and the latest end.
     pub earliest: Time,
     pub duration: Time,
@@ -107,7 +111,7 @@ impl Travel {
         let by_origin = Vec::from_iter(network.legs.iter().map(|leg| leg.time));
         let by_target = (0..sites * sites).map(|at| by_origin[at % sites * sites + at / sites]).collect();
         let (mut count, mut time, mut energy) = (0.0, 0.0, 0.0);
-        for leg in network.legs.iter().filter(|leg| (1..=NEVER).contains(&Time::from(leg.time))) {
+        for leg in network.legs.iter().filter(|leg| (1..=NEVER).contains(&leg.ticks())) {
             count += 1.0;
             time += f64::from(leg.time);
             energy += f64::from(leg.energy);
@@ -128,13 +132,13 @@ impl Travel {
     /// The time of a leg, for a caller that asks for many from the same origin.
     #[inline]
     pub fn from(&self, origin: Site, target: Site) -> Time {
-        self.by_origin[origin.0 * self.sites + target.0].into()
+        widened(self.by_origin[origin.0 * self.sites + target.0])
     }
 
     /// The same for many legs to one target.
     #[inline]
     pub fn to(&self, origin: Site, target: Site) -> Time {
-        self.by_target[target.0 * self.sites + origin.0].into()
+        widened(self.by_target[target.0 * self.sites + origin.0])
     }
 }
 
@@ -165,6 +169,8 @@ impl<'a> Project<'a> {
             has_loads: false,
             has_setups: !problem.setups.is_empty(),
             has_urgency: false,
+            has_exact_prices: problem.setups.is_empty()
+                && problem.robots.iter().all(|it| it.charge.is_infinite()),
         };
         project.add_agents();
         project.add_changeovers()?;
@@ -365,7 +371,18 @@ impl<'a> Project<'a> {
             seats = seats.max(variant.seats.len() + variant.stations[half].len());
         }
         let (before, after) = (Vec::new(), Vec::new());
-        self.nodes.push(Node { job, first_seat: self.seats, before, after, earliest, duration, due, weight });
+        let wait = if half == 0 { self.problem.jobs[job].wait } else { 0 };
+        self.nodes.push(Node {
+            job,
+            first_seat: self.seats,
+            before,
+            after,
+            wait,
+            earliest,
+            duration,
+            due,
+            weight,
+        });
         self.seats += seats;
     }
 

@@ -1,12 +1,11 @@
-//! The course of the search: a first schedule of the required jobs, the choice of jobs if time is short, annealing for the
-//! aim, and then for less travel and earlier ends.
+//! The steps of the search: a first schedule of the required jobs, annealing for an aim, and leaving out what stays late.
 
 use super::aim::{Aim, Score};
 use super::insertion::Inserter;
-use super::kept::{Kept, of_initial_routes, of_schedule};
+use super::kept::{Kept, of_schedule, of_timetable};
 use super::model::Project;
 use super::ruin::{Order, Ruin};
-use super::timetable::{Preference, Slot, Timetable};
+use super::timetable::{Preference, Timetable};
 use crate::Random;
 use crate::effort::Effort;
 use crate::ids::JobId;
@@ -26,16 +25,15 @@ const POLISH: f64 = 0.12;
 const POLISH_HEAT: f64 = 0.1;
 /// Another search's schedule is replaced if polishing brings its sum below this share.
 const WORTHWHILE: f64 = 0.995;
-/// How many times the effort is spent again while a few jobs are late, and how many these are.
-const PERSISTENCE: usize = 2;
-const FEW_LATE: usize = 5;
+/// Up to so many late jobs are worth a further search.
+pub(super) const FEW_LATE: usize = 5;
 /// If a greater share of the jobs is late in the first schedule, penalties would only spread the lateness.
 const OVERLOADED: f64 = 0.4;
-/// The least share of the effort that the aim gets for the chosen jobs.
-const AFTER_SELECTION: f64 = 0.2;
 /// The first and the last temperature, as shares of one seat's part in the objective.
 const HOT: f64 = 0.18;
 const COLD: f64 = 0.035;
+/// The share of these in a search that starts from an earlier schedule, which it would otherwise melt.
+const WARM: f64 = 0.4;
 /// The most jobs that a round sets out to remove.
 const MOST_REMOVED: usize = 10;
 /// Rounds between two looks at whether to stop.
@@ -57,49 +55,10 @@ pub(super) struct Search<'a> {
     /// By job: whether it is kept from the initial routes, and whether no schedule can have it.
     pub is_fixed: Vec<bool>,
     pub is_impossible: Vec<bool>,
+    /// Whether it has started from an earlier schedule, whose jobs may all move.
+    pub is_warm: bool,
     /// It has its starts.
     pub best: Timetable,
-}
-
-/// The best timetable found. The jobs that it leaves out have no agents.
-pub(super) fn search<'a>(project: &'a Project<'a>, effort: Effort<'a>) -> Result<Timetable, NoSchedule> {
-    let mut search = Search::new(project, of_initial_routes(project), effort);
-    let aim = if project.has_urgency { Aim::service(project) } else { Aim::Makespan };
-    let is_needed = search.needed();
-    let has_choice =
-        search.open_jobs().any(|job| project.problem.jobs[job].worth.is_optional && !is_needed[job]);
-    let bound = search.construct(&aim);
-    let is_overloaded = search.is_overloaded();
-    if !is_overloaded {
-        // Optional jobs will change the schedule, so any that is on time will do.
-        let bound = if has_choice { Time::MAX } else { bound };
-        for _ in 0..=PERSISTENCE {
-            search.improve(&aim, bound, 1.0);
-            if !(1..=FEW_LATE).contains(&search.late_jobs()) {
-                break;
-            }
-        }
-    }
-    let was_feasible = aim.score(project, &search.best).is_feasible();
-    search.leave_out_late_jobs(&aim)?;
-    let mut spent = 0.0;
-    if !was_feasible {
-        spent += search.select(Tier::Required);
-    }
-    if has_choice {
-        spent += search.select(Tier::All);
-    }
-    let share = (1.0 - spent).max(AFTER_SELECTION);
-    if has_choice || !was_feasible {
-        search.improve(&aim, 0, share);
-    }
-    if matches!(aim, Aim::Makespan) {
-        search.polish(share);
-    }
-    if has_choice || !was_feasible {
-        search.fill_up();
-    }
-    Ok(search.best)
 }
 
 /// Whether many jobs are late in a first schedule.
@@ -149,6 +108,7 @@ impl<'a> Search<'a> {
             ruin: Ruin::default(),
             is_fixed: vec![false; project.jobs.len()],
             is_impossible: vec![false; project.jobs.len()],
+            is_warm: false,
             best: Timetable::new(project, &rank),
         };
         let mut is_listed = vec![false; project.nodes.len()];
@@ -170,6 +130,13 @@ impl<'a> Search<'a> {
         search
     }
 
+    /// Lets all jobs move, and takes up again those that only the fixed ones have ruled out.
+    pub fn warmed(self, effort: Effort<'a>) -> Self {
+        let mut search = Search::new(self.project, of_timetable(&self.best), effort);
+        search.is_fixed.fill(false);
+        Search { is_warm: true, ..search }
+    }
+
     /// Leaves out a job and those that come after it, for good.
     fn rule_out(&mut self, job: JobId) {
         let project = self.project;
@@ -188,7 +155,7 @@ impl<'a> Search<'a> {
     }
 
     /// By job: whether it is required, or comes before one that is.
-    fn needed(&self) -> Vec<bool> {
+    pub fn needed(&self) -> Vec<bool> {
         let jobs = &self.project.problem.jobs;
         let mut is_needed = vec![false; jobs.len()];
         let mut open = Vec::from_iter(self.open_jobs().filter(|&job| !jobs[job].worth.is_optional));
@@ -209,19 +176,18 @@ impl<'a> Search<'a> {
         );
     }
 
-    fn late_jobs(&self) -> usize {
-        let is_late = |slot: &&Slot| slot.filled > 0 && slot.end > slot.due;
-        self.best.slots.iter().filter(is_late).count()
+    pub fn late_jobs(&self) -> usize {
+        (0..self.best.slots.len()).filter(|&node| self.best.is_late(self.project, node)).count()
     }
 
-    fn is_overloaded(&self) -> bool {
+    pub fn is_overloaded(&self) -> bool {
         let with_deadlines =
             self.best.slots.iter().filter(|slot| slot.filled > 0 && slot.due < NEVER).count();
         self.late_jobs() > FEW_LATE.max((OVERLOADED * with_deadlines as f64) as usize)
     }
 
-    /// Inserts every needed job once. Returns a lower bound of the makespan.
-    fn construct(&mut self, aim: &Aim) -> Time {
+    /// Inserts every needed job that is not placed. Returns a lower bound of the makespan.
+    pub fn construct(&mut self, aim: &Aim) -> Time {
         let (project, is_needed) = (self.project, self.needed());
         for job in JobId::all(project.jobs.len()).filter(|&job| !is_needed[job]) {
             if !self.best.has(project, job) {
@@ -236,7 +202,8 @@ impl<'a> Search<'a> {
         }
         // Travel is expected to add half as much again.
         let prices = aim.prices(bound.max(3 * work / (2 * project.robots().max(1) as Time)));
-        self.ruin.removed = self.open_jobs().filter(|&job| is_needed[job] && !self.is_fixed[job]).collect();
+        self.ruin.removed =
+            self.open_jobs().filter(|&job| is_needed[job] && !self.best.has(project, job)).collect();
         self.ruin.sort(project, &self.best, Some(Order::LeastSlackFirst), &mut self.random);
         for job in std::mem::take(&mut self.ruin.removed) {
             if !self.is_impossible[job]
@@ -252,7 +219,7 @@ impl<'a> Search<'a> {
     }
 
     /// Anneals for the aim with a share of the effort, or until a schedule that is on time meets the bound.
-    fn improve(&mut self, aim: &Aim, bound: Time, share: f64) {
+    pub fn improve(&mut self, aim: &Aim, bound: Time, share: f64) {
         let whole = Cooling { bound, ..self.cooling(aim, share) };
         let until = self.inserter.work() as f64 + (1.0 - POLISH) * whole.work;
         for _ in 0..COOLINGS {
@@ -288,12 +255,12 @@ impl<'a> Search<'a> {
         Cooling {
             work: share * work,
             rounds: share * rounds,
-            heat: objective / seats.max(1) as f64,
+            heat: objective / seats.max(1) as f64 * if self.is_warm { WARM } else { 1.0 },
             bound: 0,
         }
     }
 
-    fn polish(&mut self, share: f64) {
+    pub fn polish(&mut self, share: f64) {
         let whole = self.cooling(&Aim::Makespan, share);
         let cooling = Cooling { work: POLISH * whole.work, heat: POLISH_HEAT * whole.heat, ..whole };
         self.anneal(&Aim::polish(self.project, &self.best), cooling);
@@ -309,7 +276,8 @@ impl<'a> Search<'a> {
         for round in (0_u64..).take_while(|_| cooling.rounds > 0.0) {
             let spent = (self.inserter.work() - begun) as f64;
             let progress = (round as f64 / cooling.rounds).max(spent / cooling.work);
-            let is_optimal = least.is_feasible() && self.best.totals.makespan <= cooling.bound;
+            let is_optimal =
+                least.is_feasible() && least.haste == 0 && self.best.totals.makespan <= cooling.bound;
             if progress >= 1.0
                 || is_optimal
                 || self.ruin.jobs() == 0
@@ -347,7 +315,7 @@ impl<'a> Search<'a> {
     }
 
     /// Leaves out the first late job, or the last job of a late robot, until the others are on time.
-    fn leave_out_late_jobs(&mut self, aim: &Aim) -> Result<(), NoSchedule> {
+    pub fn leave_out_late_jobs(&mut self, aim: &Aim) -> Result<(), NoSchedule> {
         let project = self.project;
         while !aim.score(project, &self.best).is_feasible() {
             let best = &self.best;
@@ -357,7 +325,7 @@ impl<'a> Search<'a> {
             {
                 return Err(NoSchedule::ImpossibleRoute);
             }
-            let is_late = |&node: &usize| best.is_placed(node) && best.slots[node].end > best.slots[node].due;
+            let is_late = |&node: &usize| best.is_late(project, node);
             let finishes = (0..project.robots()).map(|robot| project.origin_node(robot) + 1);
             let late = best.order.iter().copied().chain(finishes).find(is_late).ok_or(NoSchedule::Late)?;
             let last = || project.nodes.get(best.seats[best.slots[late].first_seat].previous_node);

@@ -30,7 +30,7 @@ impl Stage {
         let (mut spec, mut steps_so_far, mut latest) = (Operation::at(ANYWHERE, 0), Vec::new(), NEVER);
         for (kind, step) in steps {
             let leg = network.leg(spec.exit, step.site);
-            let offset = spec.duration + Time::from(leg.time);
+            let offset = spec.duration + leg.ticks();
             spec.site = resolve(spec.site, step.site);
             spec.exit = resolve(step.exit, spec.exit);
             spec.energy += f64::from(leg.energy);

@@ -3,7 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::ops::Range;
+use std::rc::Rc;
 
+use super::margins::{Limits, Margins, limits};
 use super::model::{Fit, PRESENCE, Project};
 use crate::ids::{ANYWHERE, JobId, Site};
 use crate::model::Recharge;
@@ -117,6 +119,8 @@ pub(super) struct RouteTotals {
 pub(super) struct Totals {
     pub makespan: Time,
     pub lateness: Time,
+    /// How much the nodes lack of the margins that they should have, but need not.
+    pub haste: Time,
     /// The weighted sum of the nodes' ends.
     pub completion: f64,
 }
@@ -135,6 +139,8 @@ pub(super) struct Timetable {
     pub stays: Vec<Vec<Stay>>,
     pub routes: Vec<RouteTotals>,
     pub totals: Totals,
+    /// The slots' `due` has these taken off.
+    margins: Option<Rc<Margins>>,
     /// By resource: when chargers hold it, in order. Only [`Timetable::find_starts`] uses it.
     bookings: Vec<Vec<(Time, Time)>>,
 }
@@ -191,6 +197,42 @@ impl Timetable {
         self.stays.clone_from(&other.stays);
         self.routes.clone_from(&other.routes);
         self.totals = other.totals;
+        self.margins.clone_from(&other.margins);
+    }
+
+    /// The times are out of date afterwards.
+    pub(crate) fn set_margins(&mut self, project: &Project<'_>, margins: Option<Margins>) {
+        self.margins = margins.map(Rc::new);
+        for node in 0..self.slots.len() {
+            // A job that is given up has no deadline.
+            if self.is_placed(node) || self.slots[node].due < NEVER {
+                self.slots[node].due = self.limits(project, node).wanted;
+            }
+        }
+    }
+
+    /// The latest ends of a node with its present agents.
+    fn limits(&self, project: &Project<'_>, node: usize) -> Limits {
+        let seats = self.slots[node].seats().map(|seat| &self.seats[seat]);
+        let seats = seats.map(|seat| (seat.agent, project.stages[seat.stage].due));
+        limits(project, self.margins.as_deref(), node, seats)
+    }
+
+    /// Adds what a node ends after its slot's `due`.
+    #[inline]
+    fn count_lateness(&self, project: &Project<'_>, node: usize, totals: &mut Totals) {
+        let Slot { end, due, .. } = self.slots[node];
+        if end > due {
+            let binding = if self.margins.is_some() { self.limits(project, node).binding } else { due };
+            totals.lateness += (end - binding).max(0);
+            totals.haste += end.min(binding) - due;
+        }
+    }
+
+    /// Whether a placed node ends after its binding limit.
+    pub(crate) fn is_late(&self, project: &Project<'_>, node: usize) -> bool {
+        let slot = &self.slots[node];
+        slot.filled > 0 && slot.end > slot.due && slot.end > self.limits(project, node).binding
     }
 
     #[inline]
@@ -212,6 +254,9 @@ impl Timetable {
         let (spec, slot) = (&project.nodes[node], &mut self.slots[node]);
         (slot.first_seat, slot.filled) = (spec.first_seat, 0);
         (slot.earliest, slot.duration, slot.due) = (spec.earliest, spec.duration, spec.due);
+        if self.margins.is_some() {
+            self.slots[node].due = self.limits(project, node).wanted;
+        }
     }
 
     /// Takes a node out of its agents' routes. Their ways are then out of date.
@@ -239,7 +284,7 @@ impl Timetable {
             self.clear(project, node);
             let ready = project.nodes[node].before.iter().map(|&before| self.slots[before].end).max();
             let slot = &mut self.slots[node];
-            slot.start = slot.earliest.max(ready.unwrap_or(0));
+            slot.start = slot.earliest.max(ready.map_or(0, |end| end + project.nodes[node].wait));
             slot.end = slot.start + slot.duration;
         }
         for node in nodes.rev() {
@@ -281,6 +326,9 @@ impl Timetable {
         };
         self.seats[previous].next = seat;
         (self.seats[next].previous, self.seats[next].previous_node) = (seat, node);
+        if self.margins.is_some() {
+            self.slots[node].due = self.limits(project, node).wanted;
+        }
     }
 
     /// Starts every node as early as its window, its predecessors and its agents allow.
@@ -296,7 +344,7 @@ impl Timetable {
             let (spec, slot) = (&project.nodes[node], &self.slots[node]);
             let (mut start, seats) = (slot.earliest, slot.seats());
             for &before in &spec.before {
-                start = start.max(self.slots[before].end);
+                start = start.max(self.slots[before].end + spec.wait);
             }
             for seat in seats {
                 start = start.max(self.arrival(project, seat));
@@ -304,8 +352,8 @@ impl Timetable {
             let slot = &mut self.slots[node];
             (slot.start, slot.end) = (start, start + slot.duration);
             if slot.filled > 0 {
-                totals.lateness += (slot.end - slot.due).max(0);
                 totals.completion += spec.weight * slot.end as f64;
+                self.count_lateness(project, node, &mut totals);
             }
         }
         for agent in 0..project.agents.len() {
@@ -315,7 +363,7 @@ impl Timetable {
             let slot = &mut self.slots[project.origin_node(agent) + 1];
             (slot.start, slot.end, slot.latest) = (end, end, slot.due.max(end));
             totals.makespan = totals.makespan.max(end);
-            totals.lateness += (end - slot.due).max(0);
+            self.count_lateness(project, project.origin_node(agent) + 1, &mut totals);
         }
         self.totals = totals;
     }
@@ -387,8 +435,8 @@ impl Timetable {
         let slot = &self.slots[node];
         let (mut tail, mut due) = (0, slot.due);
         for &later in &project.nodes[node].after {
-            let later = &self.slots[later];
-            (tail, due) = (tail.max(later.tail), due.min(later.latest));
+            let (wait, later) = (project.nodes[later].wait, &self.slots[later]);
+            (tail, due) = (tail.max(wait + later.tail), due.min(later.latest - wait));
         }
         for seat in slot.seats() {
             let next = &self.seats[self.seats[seat].next];

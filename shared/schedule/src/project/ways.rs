@@ -200,14 +200,14 @@ impl Ways {
                 let site = network.chargers[recharge.charger].site;
                 let way = network.leg(at, site);
                 enter_range(timetable, visit, charge - f64::from(way.energy));
-                leg += Time::from(way.time);
+                leg += way.ticks();
                 timetable.stays[robot].push(Stay { seat, recharge, offset: leg, wait: 0 });
                 timetable.seats[seat].has_stays = true;
                 (at, charge, leg) = (resolve(site, at), recharge.charge, leg + recharge.duration);
             }
             let step = &project.stages[stage].spec;
             let way = network.leg(at, step.site);
-            (charge, leg) = (charge - f64::from(way.energy), leg + Time::from(way.time));
+            (charge, leg) = (charge - f64::from(way.energy), leg + way.ticks());
             suffices &= charge >= step.least_charge || way.energy == 0.0 && step.least_charge == 0.0;
             (at, charge) = (resolve(step.exit, at), charge - step.energy);
             if stage == timetable.seats[seat].stage {

@@ -61,6 +61,16 @@ pub(super) fn read(
             let first = find(&jobs, &first, row)?;
             jobs[index].after.push(first);
         }
+        if row.get("wait").is_some() {
+            let job = &mut jobs[index];
+            job.wait = row.positive_or_zero("wait")?;
+            if job.wait.is_some() && job.after.is_empty() && verbs.get(job.verb).after.is_empty() {
+                return Err(row.error(
+                    "`wait` counts from the end of the jobs before this one, and there are none: add `after`, or \
+                     give the time as `earliest`",
+                ));
+            }
+        }
         if let Some(finder) = row.name("found_by")? {
             let finder = find(&jobs, &finder, row)?;
             jobs[index].found_by = Some(finder);
@@ -100,6 +110,7 @@ fn new_job(label: Label, verb: usize, object: usize, takes: Takes, verbs: &Verbs
         takes,
         by: verbs.get(verb).by.clone(),
         after: Vec::new(),
+        wait: verbs.get(verb).wait,
         earliest: None,
         deadline: None,
         reward: None,

@@ -4,6 +4,7 @@ mod ability;
 mod discovery;
 mod distances;
 mod fleets;
+mod gaps;
 mod jobs;
 mod naming;
 mod order;
@@ -72,10 +73,11 @@ pub(crate) fn check(root: Node) -> Result<(Site, Network, Namer)> {
     site.verbs = verbs.finish(&site.jobs)?;
     site.notes = skills::check(&site, &kinds)?;
     let namer = naming::assign(&mut site)?;
-    let sorted = order::check(&mut site)?;
-    discovery::hide_dependants(&mut site, &sorted)?;
+    let spans = order::check(&mut site)?;
+    discovery::hide_dependants(&mut site, &Vec::from_iter(spans.iter().map(|span| span.job)))?;
     let network = Network::of(&site);
     ability::check(&site, &network)?;
+    gaps::allow_for(&mut site, &network, spans);
     Ok((site, network, namer))
 }
 

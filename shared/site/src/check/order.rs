@@ -5,16 +5,22 @@ use std::collections::BTreeMap;
 use lamma_world::WorldError;
 
 use crate::error::{Result, list};
-use crate::site::{Job, Location, SHORTEST_STEP, Site};
+use crate::site::Site;
 
-/// The time between two steps of a plan that depend on each other.
-const GAP: f64 = 0.001;
 /// The error that a sum of durations may have.
 const ROUNDING: f64 = 1e-6;
 
+/// A job's earliest start and end, if robots needed no time to travel.
+pub(super) struct Span {
+    pub job: usize,
+    pub start: f64,
+    pub end: f64,
+}
+
 /// The jobs, each after its predecessors and its finder.
-pub(super) fn check(site: &mut Site) -> Result<Vec<usize>> {
+pub(super) fn check(site: &mut Site) -> Result<Vec<Span>> {
     let after = site.predecessors();
+    drop_needless_waits(site, &after)?;
     let mut before = after.clone();
     for (firsts, job) in before.iter_mut().zip(&site.jobs) {
         firsts.extend(job.found_by);
@@ -27,15 +33,14 @@ pub(super) fn check(site: &mut Site) -> Result<Vec<usize>> {
     }
     let mut waiting = Vec::from_iter(before.iter().map(Vec::len));
     let mut ready = Vec::from_iter((0..site.jobs.len()).filter(|&job| waiting[job] == 0));
-    // The earliest end of each job, if robots needed no time to travel.
     let mut ends = vec![0.0; site.jobs.len()];
-    let (mut sorted, mut spans) = (Vec::new(), Vec::new());
+    let mut spans = Vec::new();
     while let Some(index) = ready.pop() {
-        sorted.push(index);
         let job = &site.jobs[index];
-        let start = after[index].iter().map(|&first| ends[first]).fold(job.earliest.unwrap_or(0.0), f64::max);
-        let takes = if is_instant(job) { 0.0 } else { job.takes.shortest() };
-        ends[index] = start + takes * f64::from(steps(site, job));
+        let ready_at = after[index].iter().map(|&first| ends[first] + job.wait.unwrap_or(0.0));
+        let start = ready_at.fold(job.earliest.unwrap_or(0.0), f64::max);
+        let takes = if job.is_instant() { 0.0 } else { job.takes.shortest() };
+        ends[index] = start + takes * f64::from(site.steps_of(job));
         if let Some(deadline) = job.deadline.filter(|deadline| *deadline < ends[index] - ROUNDING) {
             return Err(job.label.at.error(format!(
                 "job `{}` cannot end before its deadline of {deadline} s: it starts at {start} s at the earliest, and \
@@ -43,7 +48,7 @@ pub(super) fn check(site: &mut Site) -> Result<Vec<usize>> {
                 job.label.text, ends[index]
             )));
         }
-        spans.push((start, ends[index], index));
+        spans.push(Span { job: index, start, end: ends[index] });
         for &next in &successors[index] {
             waiting[next] -= 1;
             if waiting[next] == 0 {
@@ -54,37 +59,24 @@ pub(super) fn check(site: &mut Site) -> Result<Vec<usize>> {
     if let Some(stuck) = waiting.iter().position(|count| *count > 0) {
         return Err(cycle(site, &before, &waiting, stuck));
     }
-    leave_room_for_gaps(site, spans);
-    Ok(sorted)
+    Ok(spans)
 }
 
-/// Whether the job has a duration of 0, so that it fits into any window.
-fn is_instant(job: &Job) -> bool {
-    job.takes.shortest() <= SHORTEST_STEP
-}
-
-fn steps(site: &Site, job: &Job) -> u32 {
-    if matches!(site.objects[job.object].location, Location::Carried { .. }) { 2 } else { 1 }
-}
-
-/// Appointments that follow each other without a break would be impossible, since plans have a gap between such steps. Their
-/// deadlines move by these gaps. `spans` has the earliest start and end of each job.
-fn leave_room_for_gaps(site: &mut Site, mut spans: Vec<(f64, f64, usize)>) {
-    let ticks = |time: f64| (time / GAP).round() as u64;
-    spans.sort_by(|a, b| a.0.total_cmp(&b.0).then((a.1 > a.0).cmp(&(b.1 > b.0))));
-    // For each time: the most gaps before a job that starts then.
-    let mut gaps_before = BTreeMap::new();
-    for (start, end, job) in spans {
-        let mut gaps: u64 = gaps_before.get(&ticks(start)).copied().unwrap_or(0);
-        if is_instant(&site.jobs[job]) {
-            gaps += ticks(SHORTEST_STEP * f64::from(steps(site, &site.jobs[job])));
-        }
-        let after = gaps_before.entry(ticks(end)).or_default();
-        *after = (gaps + 1).max(*after);
-        let needed = ticks(end) + gaps;
-        if let Some(deadline) = site.jobs[job].deadline.as_mut().filter(|it| ticks(**it) < needed) {
-            *deadline = needed as f64 / GAP.recip();
-        }
+/// A verb's `wait` concerns only its jobs that have predecessors.
+fn drop_needless_waits(site: &mut Site, after: &[Vec<usize>]) -> Result<()> {
+    let mut is_ordered = BTreeMap::new();
+    for (job, firsts) in site.jobs.iter_mut().zip(after) {
+        *is_ordered.entry(job.verb).or_insert(false) |= !firsts.is_empty();
+        job.wait = job.wait.filter(|_| !firsts.is_empty());
+    }
+    let mut unordered = is_ordered.into_iter().filter(|(_, is_ordered)| !is_ordered);
+    match unordered.find(|&(verb, _)| site.verbs[verb].wait.is_some()) {
+        Some((verb, _)) => Err(site.verbs[verb].label.at.error(format!(
+            "`wait` counts from the end of earlier jobs, but no job of `{}` comes after another: add `after` to the \
+             verb or to its jobs",
+            site.verbs[verb].label.text
+        ))),
+        None => Ok(()),
     }
 }
 

@@ -34,14 +34,15 @@ pub(super) const TOOLS: Schema =
 pub(super) const WORK: Schema = Schema {
     table: "work",
     noun: "verb",
-    keys: &["takes", "after", "crew", "needs", "by", "tool", "stations", "done", "also"],
+    keys: &["takes", "after", "wait", "crew", "needs", "by", "tool", "stations", "done", "also"],
     most_rows: 250,
 };
 pub(super) const JOBS: Schema = Schema {
     table: "jobs",
     noun: "job",
     keys: &[
-        "at", "takes", "after", "earliest", "deadline", "reward", "found_by", "by", "from", "to", "weight",
+        "at", "takes", "after", "wait", "earliest", "deadline", "reward", "found_by", "by", "from", "to",
+        "weight",
     ],
     most_rows: 100_000,
 };

@@ -98,6 +98,7 @@ fn plain_verb(label: &Label) -> Result<Verb> {
         takes: if key == CARRY { Takes::always(HANDLING) } else { Takes::default() },
         by: None,
         after: Vec::new(),
+        wait: None,
         crew: vec![key.clone()],
         shares_robots: false,
         tool: None,
@@ -121,7 +122,9 @@ fn read_verb(
     if let Some(key) =
         row.first_of(&["after", "crew", "needs", "tool", "stations", "done"]).filter(|_| verb.is_carry())
     {
-        return Err(row.error(format!("`carry` accepts only `takes`, `by` and `also`: remove `{key}`")));
+        return Err(
+            row.error(format!("`carry` accepts only `takes`, `wait`, `by` and `also`: remove `{key}`"))
+        );
     }
     if row.names("after")?.iter().any(|first| first.key == CARRY) {
         return Err(row.error(
@@ -132,6 +135,7 @@ fn read_verb(
     verb.takes = staff.takes(row, &verb.takes)?;
     verb.by = staff.by(row)?;
     verb.after = work.find_all(row, "after")?;
+    verb.wait = row.positive_or_zero("wait")?;
     verb.tool = tools.find_key(row, "tool")?;
     verb.stations = places.find_all(row, "stations")?;
     for word in row.names("also")? {

@@ -9,9 +9,12 @@ use std::rc::Rc;
 
 use crate::site::{Lane, Position, Site};
 
-/// PDDL has no square root, so a world lists every distance. Above this number of places, it lists only those
-/// between neighbours, because the list would grow with the square of the site.
+/// PDDL has no square root, so a world lists every distance between the places in use. Above this number of them, it lists
+/// only those between neighbours, because the list would grow with the square of the site.
 pub(crate) const MOST_PLACES_WITH_ALL_PAIRS: usize = 100;
+/// A robot gets a straight line to a job whose deadline leaves less than this multiple of the time for that line.
+const URGENT: f64 = 1.5;
+const MOST_URGENT_LINES: usize = 5_000;
 /// In metres. A move must take time.
 pub(crate) const SHORTEST_MOVE: f64 = 0.01;
 
@@ -24,6 +27,8 @@ pub(crate) struct Moves {
     pub is_straight: bool,
     /// If lanes of a large table were left out: the most by which that multiplies the length of a way.
     pub stretch: Option<f64>,
+    /// Whether some way between two places in use is longer than the site says.
+    pub has_detours: bool,
 }
 
 /// The moves of the site's robots. A way of travelling that no robot uses is `None`.
@@ -44,6 +49,10 @@ impl Network {
         let ground = is_used(false).then(|| moves(false));
         let shared = ground.clone().filter(|_| is_straight(false) == is_straight(true));
         Network { air: is_used(true).then(|| shared.unwrap_or_else(|| moves(true))), ground }
+    }
+
+    pub(crate) fn has_detours(&self) -> bool {
+        self.ground.iter().chain(&self.air).any(|moves| moves.has_detours)
     }
 
     pub(crate) fn moves(&self, flies: bool) -> Option<&Moves> {
@@ -89,13 +98,41 @@ fn line(site: &Site, a: usize, b: usize) -> impl Iterator<Item = Lane> {
 fn straight(site: &Site) -> Moves {
     let count = site.places.len();
     let is_complete = count <= MOST_PLACES_WITH_ALL_PAIRS;
-    let pairs = if is_complete {
-        (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b))).collect()
+    let direct = if is_complete { Vec::from_iter(0..count) } else { Vec::from_iter(site.used_places()) };
+    let has_detours = direct.len() > MOST_PLACES_WITH_ALL_PAIRS;
+    let mut pairs = BTreeSet::new();
+    if !is_complete {
+        pairs = theta::theta_graph(&Vec::from_iter(points(site).into_iter().flatten()));
+    }
+    if has_detours {
+        pairs.extend(urgent_lines(site));
     } else {
-        theta::theta_graph(&Vec::from_iter(points(site).into_iter().flatten()))
-    };
+        for (position, &a) in direct.iter().enumerate() {
+            pairs.extend(direct[position + 1..].iter().map(|&b| (a, b)));
+        }
+    }
     let lanes = pairs.into_iter().flat_map(|(a, b)| line(site, a, b)).collect();
-    Moves { lanes, is_complete, is_straight: true, stretch: None }
+    Moves { lanes, is_complete, is_straight: true, stretch: None, has_detours }
+}
+
+/// The pairs of a robot's start and a job's place between which a detour could cost the deadline.
+fn urgent_lines(site: &Site) -> BTreeSet<(usize, usize)> {
+    let starts = BTreeSet::from_iter(site.team().map(|(robot, kind)| (robot.at, kind.speed.to_bits())));
+    let mut pairs = BTreeSet::new();
+    for job in &site.jobs {
+        let Some(deadline) = job.deadline else { continue };
+        let (left, places) = (deadline - job.takes.shortest(), site.places_of(job));
+        for &(start, speed) in &starts {
+            for &place in places.iter().filter(|&&place| place != start) {
+                let time =
+                    line(site, start, place).next().map_or(0.0, |it| it.length) / f64::from_bits(speed);
+                if time <= left && left < URGENT * time && pairs.len() < MOST_URGENT_LINES {
+                    pairs.insert((start.min(place), start.max(place)));
+                }
+            }
+        }
+    }
+    pairs
 }
 
 fn along_lanes(site: &Site) -> Moves {
@@ -107,5 +144,5 @@ fn along_lanes(site: &Site) -> Moves {
     let mut lanes = thinned.map_or_else(|| site.distances.clone(), |(lanes, _)| lanes);
     lanes.extend(pairs.into_iter().flat_map(|(a, b)| line(site, a, b)));
     let is_complete = !site.distances.is_empty() && lanes.len() == count * (count - 1);
-    Moves { lanes, is_complete, is_straight: false, stretch }
+    Moves { lanes, is_complete, is_straight: false, stretch, has_detours: stretch.is_some_and(|it| it > 1.0) }
 }

@@ -18,7 +18,7 @@ impl Quantity {
     /// What the numbers under a key measure.
     pub fn of(key: &str) -> Option<Quantity> {
         Some(match key {
-            "takes" | "earliest" | "deadline" | "recharge" | "shift" => Quantity::Time,
+            "takes" | "wait" | "earliest" | "deadline" | "recharge" | "shift" => Quantity::Time,
             "x" | "y" | "range" | "distance" => Quantity::Length,
             "speed" => Quantity::Speed,
             "weight" | "payload" => Quantity::Weight,

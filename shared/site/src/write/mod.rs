@@ -3,6 +3,7 @@
 mod durations;
 mod goal;
 mod offers;
+mod order;
 mod pddl;
 mod settings;
 mod symbols;
@@ -64,7 +65,7 @@ pub(crate) fn files(
     let types = symbols.types.iter().map(|(name, parent)| (symbols.own(name).to_owned(), parent.clone()));
     let domain = symbols.with_own_names(pddl.domain(&Vec::from_iter(types), &objects));
     let problem = symbols.with_own_names(pddl.problem(&objects, &goal));
-    let settings = settings::settings(site, &symbols, labels.iter().map(|(label, _)| *label));
+    let settings = settings::settings(site, network, &symbols, labels.iter().map(|(label, _)| *label));
     if pddl.is_too_large() || ![&domain, &problem, &settings].into_iter().all(|text| is_readable(text)) {
         return None;
     }

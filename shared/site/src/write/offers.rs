@@ -12,6 +12,7 @@ pub(super) struct Offer<'a> {
     pub object: &'a str,
     pub takes: &'a Takes,
     pub by: Option<&'a Crowd>,
+    pub wait: Option<f64>,
     pub earliest: Option<f64>,
     pub deadline: Option<f64>,
 }
@@ -28,6 +29,7 @@ pub(super) fn offers<'a>(
         object: site.object_name(job.object),
         takes: &job.takes,
         by: job.by.as_ref(),
+        wait: job.wait,
         earliest: job.earliest,
         deadline: job.deadline,
     }));
@@ -47,7 +49,15 @@ pub(super) fn offers<'a>(
             && types.contains(&symbols.objects[index])
             && needs_station != verb.stations.is_empty()
         {
-            offers.push(Offer { object: &object.label.name, takes, by, earliest: None, deadline: None });
+            let wait = verb.wait.filter(|_| !verb.after.is_empty());
+            offers.push(Offer {
+                object: &object.label.name,
+                takes,
+                by,
+                wait,
+                earliest: None,
+                deadline: None,
+            });
         }
     }
     offers

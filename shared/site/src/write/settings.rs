@@ -7,19 +7,26 @@ use toml::Value;
 use super::goal::final_place;
 use super::symbols::Symbols;
 use super::work::{ON_LOST, result};
-use crate::moves::points;
+use crate::moves::{Network, points};
 use crate::names::Label;
 use crate::site::Site;
 
 /// `objects` are the labels of the world's objects.
 pub(super) fn settings<'a>(
     site: &'a Site,
+    network: &Network,
     symbols: &Symbols,
     objects: impl Iterator<Item = &'a Label>,
 ) -> String {
     let mut text = String::from("version = 1\nagent_types = [\"robot\"]\ntime_unit = \"1s\"\n");
     if site.jobs.iter().any(|job| site.verbs[job.verb].is_carry()) {
         let _ = writeln!(text, "on_lost = \"{ON_LOST}\"");
+    }
+    if site.jobs.iter().any(|job| job.deadline.is_some()) {
+        let _ = writeln!(text, "gap_allowance = {:?}", site.gap_allowance);
+    }
+    if network.has_detours() {
+        text.push_str("has_detours = true\n");
     }
     if !site.left_out.is_empty() {
         let _ = writeln!(text, "left_out = {}", Value::from(site.left_out.clone()));

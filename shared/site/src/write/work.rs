@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::durations::DurationWriter;
 use super::offers::{Offer, common, offers};
+use super::order;
 use super::pddl::{Action, Pddl, at_end, at_start, over_all};
 use super::symbols::Symbols;
 use crate::names::pddl_name;
@@ -114,9 +115,7 @@ impl<'a> WorkWriter<'a> {
             }
             conditions.push(at_start(format!("({predicate} ?x)")));
         }
-        conditions
-            .extend(verb.after.iter().map(|&first| at_start(format!("({} ?x)", self.symbols.done[first]))));
-        conditions.extend(self.order(jobs));
+        conditions.extend(order::conditions(self.pddl, site, self.symbols, (verb, jobs), &offers));
         if offers.iter().any(|offer| offer.earliest.or(offer.deadline).is_some()) {
             let predicate = self.symbols.claim(&format!("may-{name}"), "now");
             self.pddl.predicate(&predicate, "?x - target");
@@ -155,7 +154,7 @@ impl<'a> WorkWriter<'a> {
         let mut to_load = vec![at_start("(item-at ?x ?p)"), at_start(fits)];
         let mut to_unload = vec![at_start("(carries ?r ?x)")];
         to_load.extend(self.permissions(verb, &offers, &robots));
-        to_load.extend(self.order(jobs));
+        to_load.extend(order::conditions(self.pddl, site, self.symbols, (verb, jobs), &offers));
         if offers.iter().any(|offer| offer.earliest.is_some()) {
             self.pddl.predicate("may-pick-up", "?x - item");
             for offer in &offers {
@@ -256,26 +255,6 @@ impl<'a> WorkWriter<'a> {
             }
         }
         seats.iter().map(|seat| at_start(format!("({predicate} {seat}{argument})"))).collect()
-    }
-
-    /// The conditions for each job's own `after`. They name their objects, because a `forall` over a relation would
-    /// make a new step wait for every running step that it might depend on.
-    fn order(&mut self, jobs: &[&Job]) -> Vec<String> {
-        let site = self.site;
-        let mut conditions = Vec::new();
-        for job in jobs {
-            let object = site.object_name(job.object);
-            for first in job.after.iter().map(|&first| &site.jobs[first]) {
-                self.pddl.require(&[":equality", ":disjunctive-preconditions"]);
-                self.pddl.constants.extend([object.into(), site.object_name(first.object).into()]);
-                if let Location::Carried { to, .. } = site.objects[first.object].location {
-                    self.pddl.constants.insert(site.place_name(to).into());
-                }
-                conditions
-                    .push(at_start(format!("(imply (= ?x {object}) {})", result(site, self.symbols, first))));
-            }
-        }
-        conditions
     }
 
     fn skill(&mut self, skill: &'a str) -> String {

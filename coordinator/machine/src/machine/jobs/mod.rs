@@ -48,7 +48,11 @@ impl Coordinator {
     }
 
     pub(crate) fn wording(&self) -> Wording<'_> {
-        Wording { jobs: self.jobs(), rounding: Rounding { is_in_seconds: self.timing.is_in_seconds } }
+        Wording {
+            jobs: self.jobs(),
+            rounding: Rounding { is_in_seconds: self.timing.is_in_seconds },
+            gap_allowance: self.timing.gap_allowance,
+        }
     }
 
     pub(crate) fn set_mission(&mut self, mission: MissionSpec) {

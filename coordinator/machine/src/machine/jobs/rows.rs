@@ -7,6 +7,7 @@ use lamma_planner::WorldState;
 use lamma_planning::jobs::index::{JobIndex, only_fact};
 use lamma_planning::jobs::{Cause, Job, JobId, Need, Reason};
 use lamma_planning::mission::result::{ActionResult, JobResult, JobState};
+use lamma_protocol::timing::Time;
 
 use crate::machine::Coordinator;
 
@@ -43,7 +44,9 @@ impl Coordinator {
                 start: steps.iter().map(|step| step.start).reduce(f64::min),
                 end,
                 arrived,
-                deadline: fact.and_then(|fact| Some(index.deadline(&fact, state, 0.0)?.time)),
+                deadline: fact
+                    .and_then(|fact| index.deadline(&fact, state, 0.0))
+                    .map(|it| Time::from_units(it.time - self.timing.gap_allowance).units()),
                 reward: job.reward,
                 reason: (!is_done).then(|| self.why_undone(id, job, arrived)),
             });

@@ -6,7 +6,7 @@ use std::time::Duration;
 use lamma_lm::Rejection;
 use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
-use lamma_planning::auction::{Planned, Request, Scope};
+use lamma_planning::auction::{KeptStep, Planned, Request, Scope};
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::bans::{Ban, forbidden_steps};
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
@@ -61,6 +61,7 @@ impl Coordinator {
         // A discovery may have made other steps better, although the old ones still work.
         let may_resume =
             self.continuity().is_some() && self.mission.first_plan.is_some() && !self.has_hidden_state();
+        let is_kept = |step: &&KeptStep| !step.subgoals.iter().any(|it| self.mission.reopened.contains(it));
         let request = Request {
             timing: self.timing.clone(),
             knowledge: self.fleet.knowledge.clone(),
@@ -73,7 +74,7 @@ impl Coordinator {
             given_up: self.mission.jobs.given_up.keys().copied().collect(),
             bans: self.bans().iter().cloned().chain(failing).collect(),
             constraints: self.active_constraints(&state),
-            kept: self.mission.kept.clone(),
+            kept: self.mission.kept.iter().filter(is_kept).cloned().collect(),
             running: self.running_steps(),
             may_resume,
             routed: if may_resume { self.mission.kept.clone() } else { Vec::new() },
@@ -86,6 +87,8 @@ impl Coordinator {
             expansions: self.config.expansions,
             improvement: improve.then(|| self.config.makespan.clone()),
             effort: self.options.effort,
+            spread: self.options.spread,
+            recogniser: self.recogniser.clone(),
             time: left - RESERVE.min(left / 2),
             ..Request::new(self.config.team.clone(), state)
         };
@@ -241,6 +244,7 @@ impl Coordinator {
             let text = format!("the auction allocated \"{subtask}\", since no model had assigned it a robot");
             self.deviate(DeviationCode::ModelReplaced, text);
         }
+        self.mission.reopened.clear();
         self.mission.allowance.has_traffic |= has_traffic;
         awards.into_iter().for_each(|award| self.write(Entry::Awarded(award)));
         allocation.notes.iter().for_each(|note| self.remark(note.clone()));
@@ -438,8 +442,12 @@ impl Coordinator {
             return self.finish(OutcomeKind::GaveUp, Some(reason));
         }
         // With luck, steps that were shorter than planned might have kept a deadline.
-        if kind == OutcomeKind::Infeasible && self.options.has_noise && !self.timing.literals.is_empty() {
+        if kind == OutcomeKind::Infeasible && self.options.spread > 0.0 && !self.timing.literals.is_empty() {
             return self.finish(OutcomeKind::GaveUp, Some(format!("with the planned durations: {reason}")));
+        }
+        if kind == OutcomeKind::Infeasible && self.timing.has_detours && !self.timing.literals.is_empty() {
+            return self
+                .finish(OutcomeKind::GaveUp, Some(format!("with the detours of a large site: {reason}")));
         }
         if kind != OutcomeKind::Infeasible || !self.reconsider(&reason) {
             self.finish(kind, Some(reason));

@@ -76,7 +76,8 @@ impl Coordinator {
         }
         if self.mission.first_plan.is_none() {
             // Only the first plan's bound holds for the whole mission: later plans start from a later state. Noise can beat it.
-            self.mission.lower_bound = (!self.options.has_noise).then_some(bound);
+            self.mission.lower_bound =
+                (self.options.spread == 0.0 && !self.timing.has_detours).then_some(bound);
             let busy = plan.timeline.iter().map(|step| step.duration).sum();
             self.mission.first_plan = Some((plan.makespan, busy));
         }

@@ -51,16 +51,18 @@ impl Coordinator {
         if self.undecided_pause().is_some() && !self.fleet.view.is_readable() {
             return;
         }
-        if refusal.is_none() && (self.is_arrival_due() || self.are_deferred_jobs_due()) {
+        if refusal.is_none()
+            && (self.is_arrival_due() && !self.can_arrival_wait() || self.are_deferred_jobs_due())
+        {
             return self.begin_epoch();
         }
         let Phase::Executing(following) = self.take_phase() else { return };
         let broken = !done && self.is_broken(&following);
         let goes_on = !done && !broken && refusal.is_none();
         let held_up = if goes_on { self.hold_up(&following) } else { None };
-        let drift = if goes_on { self.drift(&following) } else { None };
+        let drift = if !broken && refusal.is_none() { self.drift(&following, done) } else { None };
         self.put_phase(Phase::Executing(following));
-        if done {
+        if done && drift.is_none() {
             return self.executed();
         }
         if let Some((agent, refusal)) = refusal {

@@ -137,8 +137,6 @@ impl Coordinator {
         }
         self.admit_arrivals();
         self.reopen_jobs_of_returned_robots();
-        let reopened = std::mem::take(&mut self.mission.reopened);
-        self.mission.kept.retain(|step| !step.subgoals.iter().any(|it| reopened.contains(it)));
         self.mission.expects_return =
             self.is_return_due() && matches!(self.options.recovery, Recovery::Repair | Recovery::Replan);
         if self.outages().is_some() && self.fleet.roster.living_robots().next().is_none() {

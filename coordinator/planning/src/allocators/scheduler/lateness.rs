@@ -15,6 +15,9 @@ use crate::plan::lots::Lot;
 use crate::plan::request::Scope;
 use crate::proof::deadline::{cannot_end_in_time, is_overdue};
 
+/// Where the scheduler misses a deadline, a hand-over or an overlap of steps may keep it. The other allocators look for one
+/// among up to so many lots.
+pub(super) const MOST_LATE_LOTS: usize = 20;
 /// How many jobs a proof is sought for. Each grounds a relaxed task.
 const MOST_PROOFS: usize = 2;
 
@@ -112,10 +115,14 @@ impl Reasons<'_, '_, '_> {
             return Some(first.clone());
         }
         let has_steps = self.catalogue.has_recipe(job) || self.without_time.contains(&job);
-        // No other allocator would find a crew, and their plans for the other jobs are worse.
-        if !has_steps && task.request.scope == Scope::BestEffort && self.catalogue.needs_crew(job) {
+        // No other allocator would find a crew, or a skill that a site's robots lack. Their plans for the other jobs are worse.
+        let needs_crew = self.catalogue.needs_crew(job);
+        if !has_steps
+            && task.request.scope == Scope::BestEffort
+            && (needs_crew || task.request.jobs.is_site() && task.is_unmanned(&goal.lot))
+        {
             let proved = self.may_prove(is_optional) && self.market.prover().refute(&goal.lot).is_some();
-            return Some(LeftOut::new(task.no_robot(&goal.lot, true), proved));
+            return Some(LeftOut::new(task.no_robot(&goal.lot, needs_crew), proved));
         }
         let deadline = task.deadline(&goal.lot).filter(|_| has_steps);
         let crowded = match self.fits_alone.get(&job) {

@@ -1,5 +1,7 @@
 //! The scheduler as an allocator: it awards all jobs at once.
 
+pub(crate) mod effort;
+mod final_places;
 pub(crate) mod lateness;
 mod project;
 mod setting_down;
@@ -7,6 +9,7 @@ pub(crate) mod tender;
 
 use lamma_planner::Countdown;
 
+use self::lateness::MOST_LATE_LOTS;
 use super::allocator::{Allocating, Allocator};
 use super::attempts::{Attempts, Failure, Sold};
 use super::insertion::Insertion;
@@ -20,10 +23,6 @@ use crate::plan::lots::depths;
 use crate::plan::request::Scope;
 use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
-
-/// Where the scheduler misses a deadline, a hand-over or an overlap of steps may keep it. The other allocators look for one
-/// among up to so many lots.
-const MOST_LATE_LOTS: usize = 20;
 
 /// Awards all jobs at once, where the world has a structure that it knows.
 pub(crate) struct Scheduler;
@@ -116,6 +115,7 @@ async fn schedule_at_once<'a>(attempts: &mut Attempts<'a>) -> Result<Option<(Mar
             Err(Failure::Final(NoAllocation::GaveUp(why)))
         }
         Err(Unfit::Late { why, .. }) => Err(Failure::Declined(attempts.lateness.insert(why).clone())),
+        Err(unfit @ Unfit::NoBetter) => Err(Failure::Final(NoAllocation::GaveUp(unfit.to_string()))),
         Err(_) if !attempts.order.is_empty() => Ok(None),
         Err(unfit) => Err(unfit.into()),
     }

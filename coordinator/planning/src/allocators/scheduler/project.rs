@@ -66,12 +66,12 @@ pub(super) fn project<'a>(
     }
     for (job, goal) in jobs.into_iter().filter(|job| !job.lot.holds(model, state)).zip(&mut project.goals) {
         goal.after = job.after.iter().map(|&other| numbers[other]).collect();
-        (goal.given, goal.worth) = (job.given, market.task.worth(&job.lot));
+        (goal.given, goal.waits, goal.worth) = (job.given, job.waits, market.task.worth(&job.lot));
     }
     project.tooling = planned_tooling(analysis, &project.goals);
     let crews = crew_actions(model);
     let has_crews = project.goals.iter().any(|goal| needs_crew(model, &crews, goal));
-    let has_order = project.goals.iter().any(|goal| !goal.after.is_empty());
+    let has_order = project.goals.iter().any(|goal| !goal.after.is_empty() || !goal.waits.is_empty());
     // The router lets a robot wait for the end of another's step, but cannot have two begin together.
     let is_project = if has_crews {
         !needs_router(analysis)

@@ -14,12 +14,14 @@ use std::sync::OnceLock;
 
 use lamma_bidding::price;
 use lamma_bidding::schema::minimise_time;
-use lamma_pddl::ast::Init;
+use lamma_pddl::ast::{Condition, Init};
 use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
-use lamma_schedule::Worth;
+use lamma_schedule::{Repair, Worth};
 use lamma_structure::{Finding, JobId, RobotId};
 
-use super::lateness::{GivenUp, Reasons};
+use super::effort::{REPAIR, earned_effort, repair_share};
+use super::final_places::{give_up_final_places, missed_final_places};
+use super::lateness::{GivenUp, MOST_LATE_LOTS, Reasons};
 use super::project::{Project, is_unrouted, project};
 use super::setting_down::set_loads_down;
 use crate::allocators::report::{Report, ScheduleReport, Shape};
@@ -35,7 +37,6 @@ use crate::plan::keep::kept_plan;
 use crate::plan::left_out::{LeftOut, refusal};
 use crate::plan::request::{KeptStep, Scope};
 use crate::plan::task::DecomposedTask;
-use crate::plan::uncertainty::Uncertainty;
 
 /// Up to so many bids, everybody is asked.
 const SMALL: usize = 32;
@@ -49,13 +50,6 @@ const MOST_UNFIT: f64 = 0.25;
 const ENOUGH_UNFIT: usize = 3;
 /// The largest task that is grounded for a coalition, in instances of actions and effects.
 const INSTANCES: usize = 200_000;
-/// The share of the effort that is spent where most of the plan is kept, or the next arrival will change it.
-const REPAIR: f64 = 0.1;
-/// While facts are unknown, the next discovery will replace a repair. So beyond this many jobs, the repair's share of
-/// the effort shrinks with the square of their number.
-const PROVISIONAL_JOBS: f64 = 12.0;
-/// Under hidden state, a repair keeps at least this part of [`REPAIR`].
-const LEAST_PROVISIONAL: f64 = 0.1;
 
 /// A standing team of so many robots bids only for [`SAMPLES`] of an enquiry's jobs of one form, if their recipes serve
 /// for the others. A smaller team has the time to bid for each.
@@ -171,12 +165,17 @@ async fn award(
         return Err(setup);
     }
     let mut tender = Tender::new(market, analysis, goals);
-    tender.collect(kept).await?;
+    // If all jobs are open again, the last plan still gives their recipes, and a start for the search.
+    let is_restart = kept.is_empty()
+        && !request.routed.is_empty()
+        && market.draft.steps.is_empty()
+        && request.replanning.is_none()
+        && is_unrouted(request, analysis);
+    tender.collect(if is_restart { &request.routed } else { kept }).await?;
     // The scheduler only estimates the wait for a shared vehicle, such as a lift.
     let has_only_plain_jobs =
         setup.is_none() && analysis.map.vehicles.is_empty() && tender.catalogue.has_only_plain_jobs();
     let mut frame = tender.frame(lots, ending)?;
-    let missed_ends = tender.missed_final_places(ending, &frame);
     tender.market.assign_jobs(&mut tender.catalogue, lots, &frame.deadlines);
     let mut notes = Vec::new();
     if analysis.is_project {
@@ -188,10 +187,26 @@ async fn award(
     market.exchange.enter(Stage::Planning).await;
     let mut budget = Budget::new(request, countdown, market.task.cancel);
     if request.replanning.is_none() && (!kept.is_empty() || analysis.has_arrivals) {
-        budget.factor *= repair_share(request.uncertainty.as_deref(), goals.len());
+        let share = repair_share(request.uncertainty.as_deref(), goals.len());
+        if !frame.is_assigned {
+            let earned = if request.may_revise { tender.revision_share() } else { share };
+            frame.repair = Repair::Revise { factor: budget.factor * earned, may_improve: request.may_revise };
+        }
+        budget.factor *= share;
     }
-    let mut solution = solve(&mut tender.catalogue, &frame, budget)?;
-    let mut reasons = tender.reasons(&solution, &frame, lots, given_up);
+    if is_restart {
+        frame.repair = Repair::Restart;
+    }
+    let mut solution = match solve(&mut tender.catalogue, &frame, budget) {
+        Err(_) if give_up_final_places(&mut tender.catalogue, &mut frame, request) => {
+            solve(&mut tender.catalogue, &frame, budget)?
+        }
+        solved => solved?,
+    };
+    let missed_ends = missed_final_places(&market.task, analysis, ending, &frame);
+    let fits_alone = tender.fit_alone(&solution, &frame);
+    let relays = tender.relays(&fits_alone, &frame);
+    let mut reasons = tender.reasons(&solution, fits_alone, lots, given_up);
     if request.scope == Scope::Everything {
         refuse_lateness(&market.task, goals, &reasons)?;
     }
@@ -255,7 +270,11 @@ async fn award(
         (false, true) => Shape::Plain,
         (false, false) => Shape::Other,
     };
-    let schedule = ScheduleReport { shape, steps: trial.steps.len(), passed_over, sets_loads_down: false };
+    // Where several actions reach a goal, new bids may give a kept job other recipes.
+    let is_revised =
+        solution.is_revised && is_unrouted(request, analysis) && goals.iter().all(|it| it.action.is_some());
+    let steps = trial.steps.len();
+    let schedule = ScheduleReport { shape, steps, passed_over, relays, is_revised, sets_loads_down: false };
     market.joint |= !is_confirmed;
     market.draft.append(trial);
     let has_traffic = analysis.map.has_traffic();
@@ -280,15 +299,6 @@ fn refuse_lateness(
 
 fn count_groups(catalogue: &Catalogue<'_>) -> usize {
     BTreeSet::from_iter(catalogue.analysis.all_robots().map(|robot| catalogue.group(robot))).len()
-}
-
-/// The share of the effort that the repair of a plan for so many jobs gets.
-fn repair_share(uncertainty: Option<&Uncertainty>, jobs: usize) -> f64 {
-    if uncertainty.is_none_or(|uncertainty| uncertainty.unknown.is_empty()) {
-        return REPAIR;
-    }
-    // The scheduler's rounds grow with the square of the jobs.
-    REPAIR * (PROVISIONAL_JOBS / jobs as f64).powi(2).clamp(LEAST_PROVISIONAL, 1.0)
 }
 
 /// What the scheduler makes of a world and of the bids for some lots.
@@ -405,11 +415,46 @@ impl<'a, 'm> Tender<'a, 'm> {
         self.catalogue.goals[job].is_given_up || self.without_time.contains(&job)
     }
 
+    /// Whether no earlier plan has left a job out.
+    fn is_news(&self, job: JobId) -> bool {
+        let (request, goal) = (self.market.request, &self.catalogue.goals[job]);
+        goal.worth != Worth::IMPLIED
+            && request.jobs.find(&goal.lot.goal).is_none_or(|it| !request.given_up.contains(&it))
+    }
+
+    /// The share of the effort for searching on from the kept jobs. Arrivals are many, and so earn no least share.
+    fn revision_share(&self) -> f64 {
+        let jobs = JobId::all(self.bid_records.len());
+        let new = jobs.filter(|&job| !self.bid_records[job].is_kept && self.is_news(job)).count();
+        let least = if self.catalogue.analysis.has_arrivals { 0.0 } else { REPAIR };
+        earned_effort(new, self.bid_records.len()).max(least)
+    }
+
+    /// For the jobs that are left out for the first time: whether a schedule exists that has no other job.
+    fn fit_alone(&mut self, solution: &Solution, frame: &Frame) -> BTreeMap<JobId, bool> {
+        let new = Vec::from_iter(solution.left_out.iter().copied().filter(|&job| self.is_news(job)));
+        fit_alone(&mut self.catalogue, frame, &new)
+    }
+
+    /// The goals of those of them that do not, but that a hand-over may reach.
+    fn relays(&mut self, fits_alone: &BTreeMap<JobId, bool>, frame: &Frame) -> Vec<Condition> {
+        let (goals, mut relays) = (self.catalogue.goals, Vec::new());
+        let is_small = self.market.task.lots.len() <= MOST_LATE_LOTS;
+        for (&job, _) in fits_alone.iter().filter(|(_, fits)| is_small && !**fits) {
+            if let [goal] = goals[job].lot.goal.conjuncts()[..]
+                && self.catalogue.may_be_relayed(job, frame)
+            {
+                relays.push(goal.clone());
+            }
+        }
+        relays
+    }
+
     /// Why jobs are left out, where the cause is time or their worth. `lots` is by job.
     fn reasons(
         &mut self,
         solution: &Solution,
-        frame: &Frame,
+        fits_alone: BTreeMap<JobId, bool>,
         lots: &[usize],
         given_up: &GivenUp,
     ) -> BTreeMap<JobId, LeftOut> {
@@ -420,14 +465,6 @@ impl<'a, 'm> Tender<'a, 'm> {
             Vec::from_iter(open.iter().copied().filter(|&job| self.market.withheld(lots[job]).is_none()));
         let Tender { market, catalogue, without_time, unfit, .. } = self;
         let unfit = unfit.keys().copied().collect();
-        let request = market.request;
-        let is_news = |job: &JobId| {
-            let goal = &catalogue.goals[*job];
-            goal.worth != Worth::IMPLIED
-                && request.jobs.find(&goal.lot.goal).is_none_or(|it| !request.given_up.contains(&it))
-        };
-        let new = Vec::from_iter(solution.left_out.iter().copied().filter(is_news));
-        let fits_alone = fit_alone(catalogue, frame, &new);
         let mut reasons =
             Reasons { market, catalogue, given_up, without_time, unfit, open, fits_alone, proofs: 0 };
         explained.into_iter().filter_map(|job| Some((job, reasons.of(job)?))).collect()
@@ -477,6 +514,9 @@ impl<'a, 'm> Tender<'a, 'm> {
     /// The jobs' records with their winners. A job that another includes is won with it.
     fn awarded(self, solution: &Solution) -> Vec<BidRecord> {
         let mut bid_records = self.bid_records;
+        for (id, robot) in &solution.subjobs {
+            bid_records[id.job].is_kept &= self.catalogue.has_in_chain(*id, *robot);
+        }
         for (id, robot) in &solution.subjobs {
             let record = &mut bid_records[id.job];
             record.winners.extend((!record.is_kept).then_some(self.catalogue.analysis.members[*robot]));
@@ -531,7 +571,14 @@ impl<'a, 'm> Tender<'a, 'm> {
         self.check_fit()?;
         // Fails if no job has a recipe, except in traffic: there the router still brings robots to their final places.
         let mut open = self.without_recipe();
-        open.retain(|&job| !self.is_too_late(job) && !self.catalogue.goals[job].worth.is_optional);
+        let Market { request, task, .. } = self.market;
+        let is_hopeless = |goal: &Goal| {
+            request.scope == Scope::BestEffort && request.jobs.is_site() && task.is_unmanned(&goal.lot)
+        };
+        open.retain(|&job| {
+            let goal = &self.catalogue.goals[job];
+            !self.is_too_late(job) && !goal.worth.is_optional && !is_hopeless(goal)
+        });
         match open.first() {
             Some(&job)
                 if open.len() == self.bid_records.len() && !self.catalogue.analysis.map.has_traffic() =>
@@ -741,12 +788,14 @@ impl<'a, 'm> Tender<'a, 'm> {
             analysis.map.clock.ticks(market.draft.free(*member).max(running))
         };
         let ready = Vec::from_iter(analysis.members.iter().map(ready));
-        let mut ends = vec![None; analysis.members.len()];
+        let (mut ends, mut homeward) = (vec![None; analysis.members.len()], Vec::new());
         for (robot, place) in ending.iter().flat_map(|&lot| analysis.ends(&market.task.lots[lot])) {
-            // A final place that is out of reach, or taken, is left to the sequential auction, which reports why.
+            // Any other final place that is out of reach, or taken, is left to the sequential auction, which reports why.
             let is_taken = analysis.map.room.contains_key(&place) && ends.contains(&Some(place));
             if !is_taken && self.catalogue.can_end_at(robot, place, ready[robot]) {
                 ends[robot].get_or_insert(place);
+            } else if !is_taken && market.request.scope == Scope::BestEffort && market.model.has_shifts() {
+                homeward.push((robot, place));
             }
         }
         let request = market.request;
@@ -766,29 +815,15 @@ impl<'a, 'm> Tender<'a, 'm> {
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request),
             ready,
             ends,
+            homeward,
+            repair: Repair::Extend,
+            spread: request.spread,
+            to_beat: request.to_beat.map(|time| analysis.map.clock.ticks(time)),
             deadlines: lots.iter().map(deadline).collect(),
             kept_first: market.request.scope == Scope::Everything,
             is_assigned: request.allocator.is_some(),
             turns: Vec::new(),
         })
-    }
-
-    /// The final places that their robots cannot reach within their shifts. Another allocator would try them all the same,
-    /// and its invalid step would cost the whole schedule.
-    fn missed_final_places(&mut self, ending: &[usize], frame: &Frame) -> Vec<(usize, LeftOut)> {
-        let (task, mut missed) = (&self.market.task, Vec::new());
-        for &lot in ending.iter().filter(|_| task.request.scope == Scope::BestEffort) {
-            let Some(cause @ Cause::FinalPlace { shift_end: Some(_), .. }) =
-                task.missed_final_place(&task.lots[lot])
-            else {
-                continue;
-            };
-            let mut ends = self.catalogue.analysis.ends(&task.lots[lot]);
-            if ends.any(|(robot, place)| !self.catalogue.can_end_at(robot, place, frame.ready[robot])) {
-                missed.push((lot, LeftOut::new(cause, false)));
-            }
-        }
-        missed
     }
 
     /// Asks the winners to plan their own parts: each subjob of a centrally planned job, and the first subjob or
@@ -815,37 +850,5 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
         let bids = self.send(calls.iter().map(|call| (call.robot, &call.excerpt)).collect()).await;
         bids.iter().all(Result::is_ok)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::Arc;
-
-    use lamma_pddl::ast::GroundAtom;
-
-    use super::*;
-
-    fn uncertainty(unknown: &[GroundAtom]) -> Uncertainty {
-        Uncertainty {
-            hidden: Arc::default(),
-            unknown: unknown.iter().cloned().collect(),
-            not_found: Vec::new(),
-            may_prove: false,
-            may_search: true,
-        }
-    }
-
-    #[test]
-    fn a_repair_gets_its_whole_share_where_nothing_is_unknown() {
-        assert_eq!(repair_share(None, 100), REPAIR);
-        assert_eq!(repair_share(Some(&uncertainty(&[])), 100), REPAIR);
-    }
-
-    #[test]
-    fn a_repair_that_a_discovery_will_replace_gets_less_beyond_twelve_jobs() {
-        let uncertainty = uncertainty(&[GroundAtom::new("at", ["tote1", "bay1"])]);
-        let shares = [0, 12, 24, 100].map(|jobs| repair_share(Some(&uncertainty), jobs));
-        assert_eq!(shares, [REPAIR, REPAIR, REPAIR / 4.0, REPAIR * LEAST_PROVISIONAL]);
     }
 }

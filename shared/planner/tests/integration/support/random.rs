@@ -187,6 +187,7 @@ pub fn task(seed: u64) -> (Domain, Problem) {
         predicates,
         functions: Vec::new(),
         actions,
+        relations: Default::default(),
         axioms,
     };
     let problem = Problem {
