@@ -162,6 +162,8 @@ pub struct Arbiter {
     timed: TimedInterpreter,
     /// Whether there are durative actions or timed literals.
     temporal: bool,
+    /// See [`Timing::gap_allowance`](lamma_pddl::Timing::gap_allowance).
+    gap_allowance: Time,
     /// The microseconds of a unit of logical time, if that follows the wall clock.
     time_unit_us: Option<u64>,
     /// The world as its files declare it. Only a standing team has this; otherwise the objects are fixed.
@@ -276,6 +278,7 @@ impl Arbiter {
             start: record::Start::new(&config.domain, timed.literals(), &state),
             timed,
             temporal: !options.timing.is_empty(),
+            gap_allowance: Time::from_units(options.timing.gap_allowance),
             time_unit_us: options.time_unit_us.filter(|_| follows_wall),
             declared,
             objects: ObjectChanges::default(),

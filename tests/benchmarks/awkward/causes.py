@@ -73,6 +73,8 @@ def too_far(job: Job, view: Prospects, kind: str, until: str, deadline: str) -> 
     kinds = {site.robots[it]["kind"] for it in site.able(job).intersection(view.available)}
     yield Claim("a robot of that kind was able", kind in kinds, f"the able and available kinds are {sorted(kinds)}")
     found = [it for it in (view.witness(job), view.witness(job, keeps_deadline=False)) if it]
+    # The reason speaks of one kind. A robot of another refutes it only by keeping the deadline.
+    found = [it for it in found if it.end <= job.deadline or site.robots[it.robots[0]]["kind"] == kind]
     sooner = next((it for it in found if it.end < end - SLACK), None)
     holds = decided(proved=view.bound(job) >= end - SLACK, refuted=sooner)
     yield Claim("nobody could end it sooner", holds, str(sooner))

@@ -20,6 +20,8 @@ from combined.rules import (
 MOVES = ("drive", "fly")
 LOADING = ("pick-up", "put-down", "set-down")
 ROUNDING = 1e-6
+# A deadline allows for the gaps of 0.001 s between the steps before it.
+GAPS = 0.05
 # Distances are rounded to a centimetre.
 TOLERANCE = 0.01
 
@@ -168,7 +170,7 @@ class Replay:
         self.need(step.start >= self.jobs[name].earliest - ROUNDING, "too-early", step)
 
     def check_end(self, name: str, step: Step) -> None:
-        self.need(step.state != "applied" or step.end <= self.jobs[name].deadline + ROUNDING, "too-late", step)
+        self.need(step.state != "applied" or step.end <= self.jobs[name].deadline + GAPS, "too-late", step)
 
     def check_timing(self, step: Step, takes: float) -> None:
         pauses = []

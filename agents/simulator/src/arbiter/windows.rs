@@ -62,7 +62,7 @@ impl Arbiter {
                 deadlines.extend(closing(&due, literal, needed_from).filter(is_certain));
             }
         }
-        let deadline = deadlines.into_iter().min()?;
+        let deadline = deadlines.into_iter().min()? - self.gap_allowance;
         Some(format!(
             "it would end at {}, after its deadline at {}",
             told_apart(end, deadline),
@@ -86,7 +86,10 @@ impl Arbiter {
                 }
             }
             let missed = match (closed, opens) {
-                (Some(time), _) => (Cause::TooLate, format!("its deadline at {time} has passed")),
+                (Some(time), _) => {
+                    let deadline = (Time::from_units(time) - self.gap_allowance).units();
+                    (Cause::TooLate, format!("its deadline at {deadline} has passed"))
+                }
                 (None, Some(time)) => (Cause::Precondition, format!("its window does not open until {time}")),
                 (None, None) => continue,
             };

@@ -60,7 +60,7 @@ fn jobs_fill_a_shift_exactly_and_no_further() {
 fn the_detours_of_a_large_site_prove_nothing() {
     let place =
         |number: u64| (format!("p{number}"), json!([number * 617 % 1_000, number * number * 31 % 997]));
-    let mut data = clinic(&json!({}), &json!({"treat far": {"at": "far", "takes": 1, "deadline": 1_222}}));
+    let mut data = clinic(&json!({}), &json!({"treat cut": {"at": "far", "takes": 1, "deadline": 1_222}}));
     data["places"]
         .as_object_mut()
         .unwrap()
@@ -70,7 +70,7 @@ fn the_detours_of_a_large_site_prove_nothing() {
     let job = |number| (format!("treat case{number}"), json!({"at": format!("p{number}"), "reward": 1}));
     data["jobs"].as_object_mut().unwrap().extend((1..120).map(job));
     assert_eq!(run(&site(&data), &[])["outcome"], "success");
-    data["jobs"]["treat far"]["deadline"] = json!(1_200);
+    data["jobs"]["treat cut"]["deadline"] = json!(1_200);
     assert_eq!(run(&site(&data), &[])["outcome"], "gave_up");
 }
 
@@ -119,12 +119,12 @@ fn a_reward_does_not_rule_out_a_hand_over() {
 
 #[test]
 fn under_noise_a_final_place_gets_its_margin_before_an_optional_job() {
-    let jobs = json!({"treat far": {"at": "ward", "reward": 1}, "treat near": {"at": "hall", "takes": 4, "reward": 1}});
+    let jobs = json!({"treat cut": {"at": "ward", "reward": 1}, "treat near": {"at": "hall", "takes": 4, "reward": 1}});
     let folder = site(&clinic(&json!({"end": "hall", "shift": [0, 100]}), &jobs));
     assert_eq!(done(&run(&folder, &[])), 2);
     let noisy = run(&folder, &["--fault", "vary each by 30%"]);
     assert_eq!((&noisy["outcome"], &row(&noisy, "treat near")["state"]), (&json!("success"), &json!("done")));
-    assert_eq!(row(&noisy, "treat far")["state"], "skipped");
+    assert_eq!(row(&noisy, "treat cut")["state"], "skipped");
 }
 
 #[test]

@@ -14,6 +14,7 @@ use crate::plan::left_out::LeftOut;
 use crate::plan::lots::Lot;
 use crate::plan::request::Scope;
 use crate::proof::deadline::{cannot_end_in_time, is_overdue};
+use crate::proof::refute::Prover;
 
 /// Where the scheduler misses a deadline, a hand-over or an overlap of steps may keep it. The other allocators look for one
 /// among up to so many lots.
@@ -121,17 +122,25 @@ impl Reasons<'_, '_, '_> {
             && task.request.scope == Scope::BestEffort
             && (needs_crew || task.request.jobs.is_site() && task.is_unmanned(&goal.lot))
         {
-            let proved = self.may_prove(is_optional) && self.market.prover().refute(&goal.lot).is_some();
+            let is_refuted = |prover: Prover<'_>| {
+                prover.refute_quickly(&goal.lot).is_some() || prover.refute(&goal.lot).is_some()
+            };
+            let proved = self.may_prove(is_optional) && is_refuted(self.market.prover());
             return Some(LeftOut::new(task.no_robot(&goal.lot, needs_crew), proved));
         }
         let deadline = task.deadline(&goal.lot).filter(|_| has_steps);
         let crowded = match self.fits_alone.get(&job) {
-            Some(true) => Cause::OthersPreferred { deadline: deadline.map(|it| it.time) },
-            verdict if has_steps => task.does_not_fit(&goal.lot, verdict.is_some()),
+            Some(true) if self.open.len() < self.catalogue.goals.len() => {
+                Cause::OthersPreferred { deadline: deadline.map(|it| it.time) }
+            }
+            verdict if has_steps => task.does_not_fit(&goal.lot, verdict == Some(&false)),
             _ => task.no_robot(&goal.lot, false),
         };
         let Some(deadline) = deadline else {
-            let is_final = has_steps && task.model.has_shifts() || is_optional && !self.unfit.contains(&job);
+            // A job that it implies may have a deadline.
+            let may_be_late =
+                task.model.has_shifts() || !goal.after.is_empty() && !task.model.timing.literals.is_empty();
+            let is_final = has_steps && may_be_late || is_optional && !self.unfit.contains(&job);
             return is_final.then(|| LeftOut::new(crowded, false));
         };
         let now = task.request.now;

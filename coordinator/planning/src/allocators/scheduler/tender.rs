@@ -418,8 +418,8 @@ impl<'a, 'm> Tender<'a, 'm> {
     /// Whether no earlier plan has left a job out.
     fn is_news(&self, job: JobId) -> bool {
         let (request, goal) = (self.market.request, &self.catalogue.goals[job]);
-        goal.worth != Worth::IMPLIED
-            && request.jobs.find(&goal.lot.goal).is_none_or(|it| !request.given_up.contains(&it))
+        let is_new = |part| request.jobs.find(part).is_none_or(|it| !request.given_up.contains(&it));
+        goal.worth != Worth::IMPLIED && goal.lot.goal.conjuncts().into_iter().any(is_new)
     }
 
     /// The share of the effort for searching on from the kept jobs. Arrivals are many, and so earn no least share.
