@@ -18,7 +18,7 @@ pub(crate) fn initial(things: &[Thing], team: &[Robot], crews: &[Crew], rules: &
     for thing in things {
         facts.statics(thing, rules);
     }
-    facts.compatibility(things);
+    facts.compatibility(things, rules);
     facts.lifting(things, team, crews);
     for thing in things {
         facts.state(thing, things);
@@ -78,13 +78,13 @@ impl Facts {
     }
 
     /// Which receptacle takes what.
-    fn compatibility(&mut self, things: &[Thing]) {
+    fn compatibility(&mut self, things: &[Thing], rules: &Rules) {
         let kinds = Kinds::get();
         for place in things.iter().filter(|t| t.can("receptacle")) {
             for item in things.iter().filter(|t| t.can("pickupable") && t.name != place.name) {
                 let args = [place.name.as_str(), item.name.as_str()];
                 let cut = kinds.accepts_cut(&place.kind, &item.kind);
-                let whole = kinds.accepts(&place.kind, &item.kind);
+                let whole = rules.any_place || kinds.accepts(&place.kind, &item.kind);
                 self.when(whole || cut && item.flag("isSliced"), "accepts", &args);
                 self.when(cut, "accepts-cut", &args);
             }

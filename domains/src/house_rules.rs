@@ -14,6 +14,12 @@ pub struct Rules {
     /// Going takes a step for each cell on the way instead of one in all.
     #[serde(skip_serializing_if = "is_false")]
     pub travel: bool,
+    /// Every receptacle takes every item, whatever the placement table says.
+    #[serde(skip_serializing_if = "is_false")]
+    pub any_place: bool,
+    /// The task's `objects` change the scene's movable objects, and do not replace them.
+    #[serde(skip_serializing_if = "is_false")]
+    pub keep_objects: bool,
     /// Furniture and fixtures, by type or name, where only one robot at a time can stand.
     #[serde(deserialize_with = "spelling::in_list", skip_serializing_if = "Vec::is_empty")]
     pub exclusive: Vec<String>,

@@ -301,7 +301,8 @@ impl<'a> Scribe<'a> {
         let containers = self.setup.things.iter().filter(|t| any(&container.kind, &t.kind));
         let mut containers = containers.filter(|t| t.can("receptacle"));
         containers.any(|t| {
-            kinds.accepts(&t.kind, &meant.kind)
+            self.setup.any_place
+                || kinds.accepts(&t.kind, &meant.kind)
                 || kinds.accepts_cut(&t.kind, &meant.kind)
                 || is_allowed_beyond_table(self.setup, &t.kind, &meant.kind)
         })

@@ -32,7 +32,7 @@ pub struct Task {
     pub instruction: String,
     /// The robots.
     pub team: Vec<Member>,
-    /// Replaces the scene's movable objects.
+    /// Replaces the scene's movable objects, or changes them if the rules keep them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub objects: Option<Vec<ObjectSpec>>,
     /// What shall be true at the end.
@@ -121,15 +121,21 @@ pub fn read_all(records: &[Record<'_>]) -> Reading {
     reading
 }
 
+/// Adds the id of a line to those that are taken.
+pub fn claim_id(id: &str, line: usize, ids: &mut BTreeMap<String, usize>) -> Result<(), Vec<TaskProblem>> {
+    if let Some(first) = ids.get(id) {
+        let what = format!("id `{id}` is already used on line {first}; give each task its own id");
+        return Err(vec![TaskProblem { line, column: None, what }]);
+    }
+    ids.insert(id.to_owned(), line);
+    Ok(())
+}
+
 /// Reads a task; `ids` are those taken, with their lines.
 pub fn read_one(record: &Record<'_>, ids: &mut BTreeMap<String, usize>) -> Result<Task, Vec<TaskProblem>> {
     let wrong = |what: String| TaskProblem { line: record.line, column: None, what };
     let task: Task = record.read().map_err(|problem| vec![problem])?;
-    if let Some(first) = ids.get(&task.id) {
-        let what = format!("id `{}` is already used on line {first}; give each task its own id", task.id);
-        return Err(vec![wrong(what)]);
-    }
-    ids.insert(task.id.clone(), record.line);
+    claim_id(&task.id, record.line, ids)?;
     match task.world(0) {
         Err(WorldError::House(error)) => Err(vec![wrong(error.to_string())]),
         Err(WorldError::Goal(error)) => Err(error.problems.iter().map(|p| wrong(p.to_string())).collect()),
@@ -159,6 +165,20 @@ mod tests {
         let tasks = read(&GOOD.replace(r#""in": "CounterTop""#, r#""in": "Sink_1""#)).unwrap();
         let (setup, _) = tasks[0].world(3).unwrap();
         assert!(setup.things.iter().any(|thing| thing.parent.as_deref() == Some("SinkBasin_1")));
+    }
+
+    #[test]
+    fn the_rules_can_keep_the_other_objects_and_allow_any_place() {
+        let line = r#"{"id": "x", "scene": "FloorPlan1", "instruction": "i", "team": ["robot1"], "objects": [{"type": "Mug", "is": {"isDirty": true}}, {"type": "SaltShaker", "in": "Fridge"}], "goal": [{"object": "Bowl", "contains": ["Kettle"]}], "rules": {"keep_objects": true, "any_place": true}}"#;
+        let (setup, _) = read(line).unwrap()[0].world(0).unwrap();
+        let usual = crate::setup("FloorPlan1", &[], None, 0).unwrap();
+        assert_eq!(setup.things.len(), usual.things.len());
+        let facts = Vec::from_iter(setup.facts().map(ToString::to_string));
+        for fact in ["(dirty Mug_1)", "(in SaltShaker_1 Fridge_1)", "(accepts Bowl_1 Kettle_1)"] {
+            assert!(facts.iter().any(|it| it.eq_ignore_ascii_case(fact)), "{fact}");
+        }
+        assert!(read(&line.replace(r#", "any_place": true"#, "")).is_err());
+        assert!(read(&line.replace(r#""keep_objects": true, "#, "")).is_err());
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The world as people and language models are told of it: AI2-THOR's words instead of facts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -49,7 +49,15 @@ pub fn views<'a>(setup: &WorldSetup, facts: impl IntoIterator<Item = &'a GroundA
             _ => {}
         }
     }
-    setup.things.iter().map(|thing| view(thing, &parent, &mut states)).collect()
+    let mut all = Vec::from_iter(setup.things.iter().map(|thing| view(thing, &parent, &mut states)));
+    if setup.any_place {
+        let items =
+            BTreeSet::from_iter(setup.things.iter().filter(|it| it.can("pickupable")).map(|it| &it.kind));
+        for (view, _) in all.iter_mut().zip(&setup.things).filter(|(_, thing)| thing.can("receptacle")) {
+            view.accepts = items.iter().copied().cloned().collect();
+        }
+    }
+    all
 }
 
 fn state(predicate: &str) -> Option<&'static str> {

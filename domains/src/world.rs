@@ -67,6 +67,8 @@ pub struct Member {
 /// Everything a run needs to know of its world.
 #[derive(Clone, Debug, PartialEq)]
 pub struct WorldSetup {
+    /// Whether the placement table is waived.
+    pub any_place: bool,
     /// `FloorPlan6`
     pub scene: String,
     /// Every action of every robot.
@@ -161,7 +163,7 @@ pub fn setup_with(
     let scene = scene::load(scene)?;
     let mut things: Vec<Thing> = scene.objects.iter().map(Thing::from_scene).collect();
     if let Some(specs) = objects {
-        replace_movables(&mut things, specs, &scene.scene, seed)?;
+        replace_movables(&mut things, specs, &scene.scene, seed, rules)?;
     }
     rules.check(&things)?;
     let domain = robots::union_domain().clone();
@@ -190,6 +192,7 @@ pub fn setup_with(
         })
         .collect();
     Ok(WorldSetup {
+        any_place: rules.any_place,
         scene: scene.scene,
         objects,
         init: facts::initial(&things, team, &crews, rules),
@@ -207,8 +210,9 @@ fn replace_movables(
     specs: &[ObjectSpec],
     scene: &str,
     seed: u64,
+    rules: &Rules,
 ) -> Result<(), HouseError> {
-    things.retain(|t| !t.can("pickupable"));
+    things.retain(|t| rules.keep_objects || !t.can("pickupable"));
     let mut count: BTreeMap<&str, u32> = BTreeMap::new();
     let mut new: Vec<(Thing, Option<String>)> = Vec::new();
     for spec in specs {
@@ -220,14 +224,22 @@ fn replace_movables(
         for _ in 0..spec.count {
             let number = count.entry(spec.kind.as_str()).or_default();
             *number += 1;
+            let (name, mut is) = (format!("{}_{number}", spec.kind), spec.is.clone());
+            if let Some(at) = things.iter().position(|thing| thing.name == name) {
+                things[at].is.extend(is);
+                if spec.place.is_none() {
+                    continue;
+                }
+                is = things.remove(at).is;
+            }
             let object = SceneObject {
-                name: format!("{}_{number}", spec.kind),
+                name,
                 kind: spec.kind.clone(),
                 mass_kg: kind.mass_kg,
                 affordances: None,
                 at: None,
                 parent: None,
-                is: spec.is.clone(),
+                is,
                 controls: Vec::new(),
                 fills: Vec::new(),
                 placed: None,
@@ -248,8 +260,13 @@ fn replace_movables(
             .collect();
         place::place(&wanted, &fixed, scene, seed)
     };
+    let receptacles = things.iter().chain(vessels).filter(|t| rules.any_place && t.can("receptacle"));
+    let receptacles = Vec::from_iter(receptacles.map(|t| (t.name.clone(), t.kind.clone())));
     for (mut thing, wanted) in new {
-        thing.parent = places.get(&thing.name).cloned();
+        let is_wanted =
+            |(name, kind): &&(String, String)| [Some(name), Some(kind)].contains(&wanted.as_ref());
+        let beyond_table = || receptacles.iter().find(is_wanted).map(|(name, _)| name);
+        thing.parent = places.get(&thing.name).or_else(beyond_table).cloned();
         if thing.parent.is_none() {
             return Err(unplaced(&thing, wanted.as_deref(), things));
         }

@@ -294,6 +294,7 @@ BENCHMARKS = {
     "sentences": Benchmark("instructions with constraints", "tests/language/score.py {lamma}", needs="DIR"),
     "map-thor": Benchmark("MAP-THOR's instructions", "tests/language/map_thor.py {lamma}", needs="CHECKOUT"),
     "chat": Benchmark("the paper's method with answers from the labels", "tests/chat/ceiling.py"),
+    "chat-recovery": Benchmark("the same after each kill, beside the auction", "tests/chat/recovery.py"),
     "ipc": Benchmark("`lamma plan` beside other planners", f"{PLANNER}/ipc.py --lamma={{lamma}}", needs="COLLECTION"),
     "planner-household": Benchmark("its time on household tasks", f"{PLANNER}/household.py --lamma={{lamma}}"),
     "limits": Benchmark("how it keeps its limits", f"{PLANNER}/limits.py --lamma={{lamma}}", needs="COLLECTION"),

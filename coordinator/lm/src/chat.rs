@@ -33,7 +33,7 @@ use crate::site_draft::{SiteDraft, SiteRequest};
 use crate::world::chat::{glossary, subject};
 use crate::world::completeness::Checked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
-use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest, Wording};
+use crate::{Answer, Choices, LanguageModel, LmError, Offline, Request, Script, ScriptRequest, Wording};
 
 /// The names of the answers that consist of goals: in the household, and in other worlds.
 pub(crate) const FACTS: &str = "facts";
@@ -370,6 +370,16 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             if errors.is_empty() { Ok(order) } else { Err(errors) }
         };
         self.insist(query, Deadline::within(time), cancel, &read)?.unless_refused()
+    }
+
+    fn choose(
+        &mut self,
+        choices: &Choices,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<Vec<Option<usize>>, LmError> {
+        let query = choices.query(&self.prompts);
+        self.insist(query, Deadline::within(time), cancel, &|answer| choices.read(answer))?.unless_refused()
     }
 
     fn usage(&self) -> Usage {

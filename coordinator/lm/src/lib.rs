@@ -30,6 +30,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod allocation;
 pub mod chat;
 mod household;
 mod in_world;
@@ -41,6 +42,7 @@ mod text;
 mod weights;
 pub mod world;
 
+pub use allocation::{Choice, Choices};
 pub use chat::ChatModel;
 pub use household::built_in::Offline;
 pub use household::built_in::common_sense::{doubts, with_common_sense};
@@ -176,6 +178,17 @@ pub trait LanguageModel: Send {
             "{} cannot combine plans: specify a model with --lm openai, record:FILE or replay:FILE",
             self.name()
         )))
+    }
+
+    /// Chooses one of the listed crews for each job: its position, or `None` for nobody. Only chat models can.
+    fn choose(
+        &mut self,
+        choices: &Choices,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<Vec<Option<usize>>, LmError> {
+        let _ = (choices, time, cancel);
+        Err(LmError::Configuration(format!("the model `{}` cannot allocate jobs", self.name())))
     }
 
     /// The tokens used so far; none for the built-in model.

@@ -9,7 +9,6 @@ use lamma_planning::mission::understand::MissionSpec;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{World, WorldSource};
-use lamma_world::parse_goal;
 
 /// What a run is judged by: what the coordinator understood, with the task's own final goal where it has one.
 pub fn mission(
@@ -27,9 +26,7 @@ pub fn mission(
     {
         mission.goal = score_goal(setup, entries).map_err(Failure::bad_input)?;
     }
-    if let (Some(goal), World::Household(setup)) = (&spec.options.judged_by, world) {
-        mission.goal = MissionSpec::of_goal(&parse_goal(goal, &setup.domain, &setup.objects)?).goal;
-    }
+    mission.goal = spec.judging_goal(world)?.unwrap_or(mission.goal);
     Ok(mission)
 }
 
@@ -42,7 +39,10 @@ fn given_task<'w>(spec: &RunSpec, world: &'w World) -> Option<&'w TeamTask> {
 }
 
 /// The facts of the run's goal that its mission is not judged by.
-pub fn optional_facts<'w>(spec: &RunSpec, world: &'w World, mission: &MissionSpec) -> Vec<&'w Condition> {
+pub fn optional_facts<'w>(spec: &RunSpec, world: &'w World, mission: &'w MissionSpec) -> Vec<&'w Condition> {
+    if spec.instruction().is_some() {
+        return mission.optional_subgoals().map(|subgoal| &subgoal.goal).collect();
+    }
     let mut facts = given_task(spec, world).map(|task| task.goal.conjuncts()).unwrap_or_default();
     let items = mission.goal.groups.iter().flat_map(|group| &group.items);
     let required = BTreeSet::from_iter(items.map(|item| &item.condition));

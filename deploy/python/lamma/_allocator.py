@@ -77,11 +77,13 @@ class Situation:
     """The place of each robot that has one, once it is free."""
     free_at: Mapping[str, float]
     """The logical time at which each robot's running step ends. Its bids include that wait."""
+    why: str
+    """What has happened since the last request, such as "r1 was lost at time 3"."""
     accepts: frozenset[str]
     """Which of "ordered", "deferred" and "declined" the answer may use."""
 
     def __init__(self, request: Mapping[str, Any], output: TextIO) -> None:
-        self.seed, self.time = request["seed"], request["time"]
+        self.seed, self.time, self.why = request["seed"], request["time"], request["why"]
         self.at = {robot["name"]: robot["at"] for robot in request["robots"] if "at" in robot}
         self.free_at = {robot["name"]: robot["free_at"] for robot in request["robots"]}
         self.accepts = frozenset(request["accepts"])

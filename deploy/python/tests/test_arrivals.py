@@ -96,7 +96,6 @@ class Arrivals(InWorlds):
             (["up"], "submit --after"),
             (["run", "Sweep p1"], "an instruction"),
             (["run", "--executor=cat"], "wall clock"),
-            (["run", "--recovery=none"], "allocate only once"),
             (["run", "--fault=pause r1 before 1"], "logical clock"),
             (["run", "--goal=(forall (?p - place) (swept ?p))"], "list its facts"),
         ]:

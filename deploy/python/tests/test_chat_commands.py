@@ -89,8 +89,6 @@ class Commands(WithSmallModel):
             self.assertIn("sweep kito barn", steps(self.done(said, answer)))
         kept_out = self.done("Keep Kito out of the clinic, and muck out the barn", "sweep barn; avoid clinic; by kito")
         self.assertEqual(steps(kept_out), ["sweep moss barn"])
-        allocated = self.done("Muck out the barn", [{"goal": "sweep barn", "allocated": ["kito"]}], "--allocator=lm")
-        self.assertIn("sweep kito barn", steps(allocated))
         self.assertIn("sweep", steps(self.done("Weigh the owl, then muck out the barn", "weigh owl; then; sweep barn"))[-1])
         plan = steps(self.done("Schlep the bucket to the aviary, shunning the plaza", "move bucket to aviary; avoid plaza"))
         self.assertEqual([step for step in plan if step.endswith("plaza")], [])

@@ -202,8 +202,10 @@ def test_a_required_job_comes_before_any_reward():
     assert jobs(result, "done") == {"treat victim2"} and jobs(result, "skipped") == {"treat victim1"}
 
 
-def test_an_instruction_makes_a_job_with_a_reward_required():
+def test_an_instruction_requires_only_the_jobs_with_a_reward_that_it_names():
     generate_dilemma(victim1=1, victim2=9)
     result = run("Treat victim1")
     assert result["outcome"] == "success" and jobs(result, "done") == {"treat victim1"}
-    assert run("Treat every victim")["outcome"] in SHORT_OF_TIME
+    result = run("Treat every victim")
+    assert result["outcome"] == "success" and jobs(result, "done") == {"treat victim2"}
+    assert run("Treat victim1 and victim2")["outcome"] in SHORT_OF_TIME

@@ -238,10 +238,11 @@ def test_the_team_replans_for_large_delays_and_not_for_ripples():
     world = write_site(town(1, victims=24) | {"work": {"free": {"crew": ["treat"]}}})
     assert run(*world, "--fault=vary each by 3%")["measures"]["replans"] == 0
     gains = []
-    for seed in range(3):
+    # A step that takes many times as long may fall to either team, and would decide a sum.
+    for seed in range(12):
         options = [*world, "--fault=vary each by 100%", f"--seed={seed}"]
         gains.append(run(*options, "--recovery=retry")["plan"]["makespan"] - run(*options)["plan"]["makespan"])
-    assert sum(gains) > 0
+    assert sum(gain > 0 for gain in gains) > sum(gain < 0 for gain in gains)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -343,7 +344,6 @@ def test_the_rescue_example_has_too_little_time_and_needs_a_crew():
         (["run", "--fault=vary trat by 30%"], "did you mean `treat`"),
         (["run", "--reveal", NOISE, "--executor=true"], "only applies to simulated teams"),
         (["run", "--executor=true"], "cannot be combined with executors"),
-        (["run", "Treat every victim"], "cannot be combined with an instruction"),
         (["run", "--goal=(treated victim0)"], "which the goal does not require"),
         (["run", "--fault=pause r1 before 2 for 1s"], "give the outage in logical time"),
         (["solve"], "With --reveal"),

@@ -18,7 +18,7 @@ use crate::run::spec::RunSpec;
 use crate::run::user_world::UserWorld;
 use crate::run::world::{Household, Task, World, WorldSource};
 use crate::stale_world::refuse_stale;
-use crate::team::machines::language_model;
+use crate::team::reader::language_model;
 use crate::{Transport, exit, json};
 
 /// Why a team could not run. A goal that was not reached is no error: see the result's `outcome`.

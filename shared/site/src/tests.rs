@@ -167,7 +167,7 @@ fn the_users_words_may_be_those_of_the_domain() {
     assert!(edited("washer", "robot").unwrap().contains("husky - robot-kind"));
     assert!(edited("washer", "husky").unwrap().contains("husky - husky-kind"));
     assert!(edited("takes = 60", "takes = 60, done = 'lane'").unwrap().contains("(lane-done panel1)"));
-    assert!(edited("panel", "speed").unwrap().contains("speed1 speed2 speed3 - target"));
+    assert!(edited("panel", "speed").unwrap().contains("speed1 speed2 speed3 speed4 - target"));
 }
 
 #[test]

@@ -74,7 +74,7 @@ impl Arbiter {
             // Given by the world's files, or derived from what is stored.
             interpreter: _, timed: _, temporal: _, time_unit_us: _, declared: _, observable: _, domain: _, moves: _,
             variables: _, sight: _, numbers: _, start: _, ids: _, executors: _, on_lost: _, reset_on_return: _,
-            step_ms: _, reviewed: _,
+            step_ms: _, reviewed: _, gap_allowance: _,
             // Rebuilt from the messages that the other processes repeat.
             reported_at: _, heard: _, granted: _, held: _,
             // Only for publishing, logging and journalling.

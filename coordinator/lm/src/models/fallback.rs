@@ -12,7 +12,7 @@ use crate::prompting::setting::Setting;
 use crate::reading::stand_in::StandIn;
 use crate::site_draft::{SiteDraft, SiteRequest};
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
-use crate::{Answer, LanguageModel, LmError, Offline, Script, ScriptRequest};
+use crate::{Answer, Choices, LanguageModel, LmError, Offline, Script, ScriptRequest};
 
 /// A model with the built-in model behind it.
 pub struct Fallback<M> {
@@ -135,6 +135,15 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         cancel: &AtomicBool,
     ) -> Result<Vec<Vec<usize>>, LmError> {
         self.model.order(plans, check, time, cancel)
+    }
+
+    fn choose(
+        &mut self,
+        choices: &Choices,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<Vec<Option<usize>>, LmError> {
+        self.model.choose(choices, time, cancel)
     }
 
     fn usage(&self) -> Usage {

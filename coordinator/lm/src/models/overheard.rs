@@ -13,12 +13,12 @@ use crate::prompting::transcript::{Event, Observer, ReadSubtask, Reading};
 use crate::reading::stand_in::StandIn;
 use crate::site_draft::{SiteDraft, SiteRequest};
 use crate::world::{Interpretation, Step, Vocabulary, WorldRequest};
-use crate::{Answer, Clarification, LanguageModel, LmError, Script, ScriptRequest, Subtask};
+use crate::{Answer, Choices, Clarification, LanguageModel, LmError, Script, ScriptRequest, Subtask};
 
 /// A call that has been answered, or has failed.
 #[derive(Clone, Copy, Debug)]
 pub struct Call {
-    /// What the model was asked to do: `decompose`, `write` or `order`.
+    /// What the model was asked to do: `decompose`, `allocate`, `write` or `order`.
     pub asked_to: &'static str,
     /// How long that took.
     pub took: Duration,
@@ -178,6 +178,15 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
         cancel: &AtomicBool,
     ) -> Result<Vec<Vec<usize>>, LmError> {
         self.call("order", |model| model.order(plans, check, time, cancel))
+    }
+
+    fn choose(
+        &mut self,
+        choices: &Choices,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<Vec<Option<usize>>, LmError> {
+        self.call("allocate", |model| model.choose(choices, time, cancel))
     }
 
     fn usage(&self) -> Usage {

@@ -44,11 +44,18 @@ pub(super) fn convert(line: &mut Line) {
 /// Whether `--lm` names a cassette in which SMART-LLM's plans follow on LaMMA-P's modules, as they do up to format 6. Its own
 /// stages would not ask for those answers.
 pub fn has_plans_after_modules(spec: &str) -> bool {
-    let last_line = |path: &str| -> Option<Line> {
-        let text = decode(&unpacked(Path::new(path)).ok()?).ok()?;
-        records(&text).last()?.read().ok()
-    };
-    spec.strip_prefix("replay:").and_then(last_line).is_some_and(|line| line.format < Some(7))
+    let last_line = |text: String| records(&text).last()?.read::<Line>().ok();
+    replayed_text(spec).and_then(last_line).is_some_and(|line| line.format < Some(7))
+}
+
+/// Whether `--lm` names a cassette in which the model has chosen robots along with a world's goals, as it did in runs up to
+/// 0.2.0. Such a cassette has no answer to a question about bids.
+pub fn has_robots_in_goals(spec: &str) -> bool {
+    replayed_text(spec).is_some_and(|text| text.contains(r#"\"allocated\": the robots that are to do it"#))
+}
+
+fn replayed_text(spec: &str) -> Option<String> {
+    decode(&unpacked(Path::new(spec.strip_prefix("replay:")?)).ok()?).ok()
 }
 
 /// A recorded request without a stored question.

@@ -14,13 +14,16 @@ mod job;
 mod lexicon;
 mod listing;
 pub(crate) mod meaning;
+mod named;
 pub(crate) mod same_robot;
 mod sequence;
 mod stem;
+mod undiscovered;
 mod vocabulary;
 pub(crate) mod words;
 
 pub use forbidden::{Described, Forbidden, SUBJECT};
 pub use job::Job;
 pub use meaning::{Interpretation, Meaning, Step, WorldRequest};
+pub use undiscovered::Undiscovered;
 pub use vocabulary::Vocabulary;

@@ -1,6 +1,6 @@
 //! Plans that a language model has written step by step, carried out as they are.
 //!
-//! This serves the baselines, which skip the auction. Nothing is replanned: a step that the simulator refuses is left
+//! This serves the baselines, which skip the auction. By default, nothing is replanned: a step that the simulator refuses is left
 //! out and the rest is tried, as in those methods' own simulators. Each refusal ends an epoch, once all robots have
 //! come as far as they can without the step.
 
@@ -34,6 +34,8 @@ pub struct WriteInput {
     pub check: Option<Condition>,
     /// What shall hold at the end, for the bound.
     pub goal: Condition,
+    /// What has happened, if the model is asked again.
+    pub why: Option<String>,
 }
 
 /// Why there is no plan.

@@ -330,8 +330,11 @@ pub fn write(
     check: &dyn Fn(&Script) -> Vec<String>,
     cancel: &AtomicBool,
 ) -> Result<Script, NotWritten> {
-    let asked =
-        ScriptRequest { request: request(world, &input.facts, instruction), parts: input.parts.clone() };
+    let mut request = request(world, &input.facts, instruction);
+    if let Some(why) = &input.why {
+        super::progress::tell(&mut request, world, input, why);
+    }
+    let asked = ScriptRequest { request, parts: input.parts.clone() };
     model.write(&asked, check, cancel).map_err(|error| match error {
         LmError::Unusable { .. } | LmError::Deadline(_) | LmError::Budget(_) => {
             NotWritten::Unusable(error.to_string())

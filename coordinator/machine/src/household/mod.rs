@@ -6,6 +6,7 @@ mod grounding;
 mod implied_order;
 mod needs;
 mod placements;
+mod progress;
 mod read_back;
 mod restrictions;
 mod rinsing;

@@ -19,8 +19,8 @@ pub enum Question {
     Understand { facts: BTreeSet<GroundAtom>, choice: Option<Choice>, confirmation: Confirmation },
     /// The same, after a planner has proved that what was understood is out of reach.
     UnderstandAnew { facts: BTreeSet<GroundAtom>, why: String },
-    /// Which of the robots' plans waits for which.
-    Combine(Box<Plans>),
+    /// Which of the robots' plans waits for which. A repair comes with its cause.
+    Combine(Box<Plans>, Option<String>),
     /// A plan of the model's own.
     Write(Box<WriteInput>),
 }
@@ -33,6 +33,15 @@ pub enum Reply {
 }
 
 impl Question {
+    /// What has happened, if it is asked for a repair.
+    pub fn cause(&self) -> Option<&str> {
+        match self {
+            Question::Combine(_, why) => why.as_deref(),
+            Question::Write(input) => input.why.as_deref(),
+            Question::Understand { .. } | Question::UnderstandAnew { .. } => None,
+        }
+    }
+
     pub(crate) fn ask(self, author: &mut dyn Author, cancel: &AtomicBool) -> Reply {
         match self {
             Question::Understand { facts, choice, confirmation } => {
@@ -44,7 +53,7 @@ impl Question {
             Question::UnderstandAnew { facts, why } => {
                 Reply::Understood(Box::new(author.interpret(facts, Some(&why), cancel)))
             }
-            Question::Combine(plans) => Reply::Combined(
+            Question::Combine(plans, _) => Reply::Combined(
                 plans.as_told(|plans, check| author.order(plans, check, cancel)).map(Box::new),
             ),
             Question::Write(input) => {

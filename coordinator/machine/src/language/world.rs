@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
 use lamma_lm::world::{Interpretation, Meaning, Vocabulary, WorldRequest};
-use lamma_lm::{Heard, LanguageModel};
+use lamma_lm::{Clarification, Heard, LanguageModel};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planning::mission::bans::{Ban, deadlines};
@@ -25,13 +25,27 @@ pub fn interpret(
     instruction: &Instruction,
     cancel: &AtomicBool,
 ) -> Interpreted {
+    interpret_as(model, vocabulary, facts, instruction, cancel, &|it| Ok(candidate(it, vocabulary, facts)))
+}
+
+/// Makes a mission of a meaning, or a question if it cannot be carried out.
+type Conversion<'a> = &'a dyn Fn(Meaning) -> Result<Candidate, String>;
+
+pub(super) fn interpret_as(
+    model: &mut dyn LanguageModel,
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+    instruction: &Instruction,
+    cancel: &AtomicBool,
+    convert: Conversion<'_>,
+) -> Interpreted {
     let Instruction { text, assume, deadline } = instruction;
     let request = WorldRequest { vocabulary, facts, instruction: text, assume: *assume, deadline: *deadline };
     match model.interpret(&request, cancel) {
         Ok(interpretation) => Interpreted {
             stand_in: model.stand_in(),
             is_parsed: model.name() == "offline" && is_parsed(&interpretation, &request),
-            ..interpreted(interpretation.extended(&request), vocabulary, facts)
+            ..converted(interpretation.extended(&request), convert)
         },
         Err(error) => Understood::from(error).into(),
     }
@@ -55,15 +69,25 @@ pub(super) fn interpreted(
     vocabulary: &Vocabulary,
     facts: &BTreeSet<GroundAtom>,
 ) -> Interpreted {
-    let candidate = |mut meaning: Meaning| {
-        let (read_back, unused) =
-            (lamma_lm::read_back(&meaning, vocabulary, facts), std::mem::take(&mut meaning.unused));
-        Candidate::new(read_back, understanding(meaning), &unused)
-    };
+    converted(interpretation, &|meaning| Ok(candidate(meaning, vocabulary, facts)))
+}
+
+fn candidate(mut meaning: Meaning, vocabulary: &Vocabulary, facts: &BTreeSet<GroundAtom>) -> Candidate {
+    let (read_back, unused) =
+        (lamma_lm::read_back(&meaning, vocabulary, facts), std::mem::take(&mut meaning.unused));
+    Candidate::new(read_back, understanding(meaning), &unused)
+}
+
+fn converted(interpretation: Interpretation, convert: Conversion<'_>) -> Interpreted {
     match interpretation {
-        Interpretation::Understood(meaning) => Interpreted::sure(candidate(meaning)),
+        Interpretation::Understood(meaning) => match convert(meaning) {
+            Ok(candidate) => Interpreted::sure(candidate),
+            Err(question) => {
+                Interpreted::asking(Clarification { question, ..Clarification::default() }, Vec::new())
+            }
+        },
         Interpretation::Clarify(question, readings) => {
-            Interpreted::asking(question, readings.into_iter().map(candidate).collect())
+            Interpreted::asking(question, readings.into_iter().filter_map(|it| convert(it).ok()).collect())
         }
     }
 }
@@ -93,7 +117,7 @@ pub(super) fn meaning_of(mission: &MissionSpec) -> Meaning {
     meaning
 }
 
-fn understanding(meaning: Meaning) -> MissionSpec {
+pub(super) fn understanding(meaning: Meaning) -> MissionSpec {
     let (mut subgoals, mut groups) = (Vec::new(), Vec::new());
     for (number, step) in (1..).zip(&meaning.steps) {
         let robots: Vec<String> = step.robots.iter().map(Name::to_string).collect();

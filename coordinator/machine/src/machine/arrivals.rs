@@ -14,7 +14,7 @@ use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
 
-use crate::machine::{Coordinator, Objective};
+use crate::machine::{Coordinator, Objective, Recovery};
 
 #[derive(Debug, Default)]
 pub(crate) struct Arrivals {
@@ -37,10 +37,14 @@ impl Coordinator {
     /// Sets the time at which each sub-goal of the given mission arrives, before the first input.
     #[must_use]
     pub fn with_arrivals(mut self, times: Vec<Time>) -> Self {
+        self.set_arrivals(times);
+        self
+    }
+
+    pub(crate) fn set_arrivals(&mut self, times: Vec<Time>) {
         let subgoals = self.subgoals().iter().take(times.len());
         let goals = subgoals.map(|subgoal| self.interpreter.ground_condition(&subgoal.goal).ok()).collect();
         self.arrivals = Arrivals { times, goals, auctioned: Vec::new() };
-        self
     }
 
     pub(crate) fn subgoals(&self) -> &[Subgoal] {
@@ -110,10 +114,12 @@ impl Coordinator {
                 }
                 None => format!("{id} {verb} at time {time}: {goal}"),
             };
+            let name = self.site_jobs_of(goal).unwrap_or_else(|| goal.to_string());
             self.write(Entry::Arrived { time, subtask: id.clone(), goal: goal.to_string() });
             // What is known from the start is no news.
             if time > 0.0 {
                 self.event(EventKind::Note, text);
+                self.note_cause(format!("{name} {}", if is_found { "was found" } else { "arrived" }));
             }
         }
     }
@@ -142,7 +148,13 @@ impl Coordinator {
         }
         let auctioned = Vec::from_iter(&open | &self.mission.protected);
         request.subgoals = auctioned.iter().map(|&subgoal| self.subgoals()[subgoal].clone()).collect();
+        for subgoal in &mut request.subgoals {
+            subgoal.after = subgoal.after.iter().filter_map(|it| auctioned.binary_search(it).ok()).collect();
+        }
         self.drop_ignored_preferences(&mut request.subgoals);
+        if self.drops_faulted_jobs() {
+            request.settled.clone_from(&self.mission.allocated);
+        }
         for step in &mut request.kept {
             step.subgoals = step.subgoals.iter().filter_map(|it| auctioned.binary_search(it).ok()).collect();
         }
@@ -179,6 +191,24 @@ impl Coordinator {
         let of_packages = planned.allocation.packages.iter_mut().flat_map(|package| &mut package.subgoals);
         of_ends.chain(of_packages).for_each(|subgoal| *subgoal = auctioned[*subgoal]);
         undone.is_empty()
+    }
+
+    /// Whether a fault has happened, and the recovery policy gives no job that has been allocated to another robot.
+    pub(crate) fn drops_faulted_jobs(&self) -> bool {
+        self.allocates_once() && self.mission.first_plan.is_some() && !self.mission.faults.is_empty()
+    }
+
+    pub(crate) fn allocates_once(&self) -> bool {
+        matches!(self.options.recovery, Recovery::None | Recovery::Retry)
+    }
+
+    /// Notes the sub-goals of the plan that is handed out.
+    pub(crate) fn note_allocated(&mut self) {
+        if self.allocates_once() {
+            let work = self.arrivals.auctioned.iter().filter(|&&it| it < self.arrivals.times.len());
+            let ids = Vec::from_iter(work.map(|&subgoal| self.subgoals()[subgoal].id.clone()));
+            self.mission.allocated.extend(ids);
+        }
     }
 
     /// Drops what is left of the last plan, and hands out an empty one.

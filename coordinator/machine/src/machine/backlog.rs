@@ -12,12 +12,13 @@ impl Coordinator {
         let (Phase::Executing(following), Some(now)) = (&self.phase, self.undecided_pause()) else {
             return false;
         };
-        // The plan's times are the real ones, and the user's own methods are asked at each arrival.
+        // The plan's times are the real ones, and the user's own methods and a model are asked at each arrival.
         let is_on_schedule = self.options.spread == 0.0
             && self.continuity().is_some()
             && self.mission.faults.is_empty()
             && self.fleet.view.status().paces.is_empty()
             && self.options.own_methods.is_empty()
+            && !self.has_allocator()
             && !self.has_hidden_state()
             && self.newly_found().is_empty();
         let next = self.arrivals.times().iter().filter(|time| **time > now).min();

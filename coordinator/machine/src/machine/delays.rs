@@ -199,6 +199,7 @@ impl Coordinator {
     pub(crate) fn let_pass(&mut self, why: String) {
         self.fault(why);
         let why = "a robot is late";
+        self.note_cause("a robot was late");
         self.write(Entry::Replanned { why: why.into() });
         self.recovery(format!("replanning: {why}"));
         self.fleet.carries_over = true;

@@ -126,6 +126,7 @@ impl Coordinator {
                 format!("{MOST_FRUITLESS_PLANS} plans have revealed nothing new; the last reason was: {why}");
             return self.finish(OutcomeKind::GaveUp, Some(why));
         }
+        self.note_cause("the team observed something new");
         self.write(Entry::Replanned { why: why.into() });
         self.event(EventKind::Note, format!("replanning: {why}"));
         // Real robots go on with their steps meanwhile.

@@ -56,9 +56,10 @@ impl Coordinator {
         is_done: bool,
     ) -> Option<(String, BTreeSet<usize>)> {
         let options = &self.options;
-        // The user's own methods and plans are studied as they are.
+        // The user's own methods and plans, and a model's choices, are studied as they are.
         let may_replan = matches!(options.recovery, Recovery::Repair | Recovery::Replan)
             && options.own_methods.is_empty()
+            && !self.has_allocator()
             && options.given_plan.is_none();
         // No pause follows the last step.
         if options.spread == 0.0 || !may_replan || !is_done && self.undecided_pause().is_none() {

@@ -5,9 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::all;
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planning::jobs::Job;
 use lamma_planning::jobs::index::only_fact;
+use lamma_planning::mission::Mission;
 use lamma_planning::mission::understand::{MissionSpec, Subgoal};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::StepIndex;
@@ -45,16 +46,32 @@ impl Coordinator {
     /// Sets the finder of each hidden job, after the arrivals and before the first input.
     #[must_use]
     pub fn with_found_by(mut self, found_by: &BTreeMap<GroundAtom, GroundAtom>) -> Self {
-        if found_by.is_empty() {
-            return self;
+        self.finders = found_by.clone();
+        self.hide_jobs();
+        self
+    }
+
+    /// Has the mission's hidden jobs wait for their finders.
+    pub(crate) fn hide_jobs(&mut self) {
+        if self.finders.is_empty() {
+            return;
         }
         let work = Vec::from_iter(self.subgoals().iter().take_while(|subgoal| subgoal.final_place.is_none()));
         let (count, facts) = (work.len(), work.iter().filter_map(|subgoal| only_fact(&subgoal.goal)));
-        self.found_by = facts.filter_map(|fact| Some((fact.clone(), found_by.get(&fact)?.clone()))).collect();
-        if self.arrivals.times().is_empty() {
-            self = self.with_arrivals(vec![Time::default(); count]);
+        self.found_by =
+            facts.filter_map(|fact| Some((fact.clone(), self.finders.get(&fact)?.clone()))).collect();
+        self.mission.table.take();
+        // A new reading of the instruction may have other sub-goals.
+        if matches!(self.config.mission, Mission::Divide(None)) {
+            self.set_arrivals(vec![Time::default(); if self.found_by.is_empty() { 0 } else { count }]);
+        } else if self.arrivals.times().is_empty() {
+            self.set_arrivals(vec![Time::default(); count]);
         }
-        self
+    }
+
+    /// Whether a goal is that of a job that has to be discovered.
+    pub(crate) fn is_hidden_job(&self, goal: &Condition) -> bool {
+        only_fact(goal).is_some_and(|fact| self.finders.contains_key(&fact))
     }
 
     /// The sub-goals of the jobs that are still hidden, each with the job that finds it.

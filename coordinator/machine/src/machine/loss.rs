@@ -18,6 +18,7 @@ impl Coordinator {
         if new && !self.fleet.roster.is_further_channel(agent) {
             let name = self.name_of(agent);
             let text = format!("{name} {reason}");
+            self.note_cause(format!("{name} was lost"));
             self.write(Entry::Lost { robot: name.clone(), why: reason });
             let loss = if self.fleet.roster.is_down(agent) {
                 MemberLoss::Process(name)

@@ -12,6 +12,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::ActionResult;
 use lamma_planning::plan::allocation::Allocation;
 use lamma_planning::plan::team_plan::TeamPlan;
@@ -150,10 +151,12 @@ impl Coordinator {
     fn increment(&mut self) -> String {
         let new_steps = self.mission.history[self.journal.steps..].to_vec();
         let history = std::mem::replace(&mut self.mission.history, new_steps);
-        let understanding = self.mission.understanding.take();
+        let is_read = matches!(self.config.mission, Mission::Divide(None));
+        let given = self.mission.understanding.take_if(|_| !is_read);
         let record = self.snapshot();
         self.journal.steps = history.len();
-        (self.mission.history, self.mission.understanding) = (history, understanding);
+        (self.mission.history, self.mission.understanding) =
+            (history, given.or(self.mission.understanding.take()));
         record
     }
 
@@ -200,7 +203,7 @@ impl Coordinator {
         self.mission = serde_json::from_str(record).map_err(misfit)?;
         if memory.earlier_steps.is_some() {
             self.mission.history = history(all).map_err(misfit)?;
-            self.mission.understanding = self.config.understanding();
+            self.mission.understanding = self.config.understanding().or(self.mission.understanding.take());
         }
         (self.fleet.epoch, self.fleet.granted_lost) = (memory.epoch, memory.granted_lost);
         self.fleet.roster.remember(memory.losses);

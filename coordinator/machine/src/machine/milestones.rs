@@ -347,7 +347,10 @@ impl Coordinator {
             return Some(format!("\"{text}\" was not carried out: {goal} never held when it was due"));
         }
         // The facts of the goal do not say to which robots followers are bound.
-        let mut ordered = subgoals.iter().filter(|subgoal| subgoal.lasting && !subgoal.after.is_empty());
+        let optional = self.mission.understanding.iter().flat_map(|mission| mission.optional_subgoals());
+        let optional = BTreeSet::from_iter(optional.map(|subgoal| &subgoal.id));
+        let mut ordered =
+            subgoals.iter().filter(|it| it.lasting && !it.after.is_empty() && !optional.contains(&it.id));
         let Subgoal { text, goal, .. } = ordered.find(|subgoal| !self.reaches(state, &subgoal.goal))?;
         Some(format!("\"{text}\" was not carried out: {goal} does not hold at the end"))
     }

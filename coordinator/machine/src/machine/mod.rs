@@ -9,6 +9,7 @@ mod absence;
 mod arrivals;
 mod attempts;
 mod backlog;
+mod causes;
 mod conduct;
 mod constraints;
 mod deadline;
@@ -24,6 +25,7 @@ mod jobs;
 mod loss;
 mod memory;
 mod milestones;
+mod model_allocator;
 mod objects;
 mod options;
 mod outages;
@@ -74,6 +76,7 @@ use crate::machine::work::Done;
 pub use drive::map_job;
 pub use found_by::separate_hidden_jobs;
 use memory::Journalling;
+pub use model_allocator::ModelAllocator;
 pub use options::{Objective, Options, PlanFile, Recovery, Tidy};
 use publish::Outbox;
 
@@ -112,6 +115,9 @@ pub struct Coordinator {
     config: CoordinatorConfig,
     options: Options,
     allocator: Option<Arc<dyn OwnAllocator>>,
+    model: Option<ModelAllocator>,
+    /// Set if the last auction has that model as its allocator.
+    questions: Option<Arc<model_allocator::Questions>>,
     given_plan: Option<Arc<GivenPlan>>,
     interpreter: Interpreter,
     timing: Arc<Timing>,
@@ -123,7 +129,9 @@ pub struct Coordinator {
     /// By robot.
     final_places: BTreeMap<Name, Condition>,
     arrivals: arrivals::Arrivals,
-    /// For the fact of each hidden job of the mission: that of the job which finds it.
+    /// For the fact of each hidden job of the world: that of the job which finds it.
+    finders: BTreeMap<GroundAtom, GroundAtom>,
+    /// The same for the jobs of the mission.
     found_by: BTreeMap<GroundAtom, GroundAtom>,
     /// Whether the task was generated from a site file.
     is_site: bool,
@@ -158,6 +166,8 @@ impl Coordinator {
             interpreter,
             options: Options::default(),
             allocator: None,
+            model: None,
+            questions: None,
             given_plan: None,
             timing: Arc::default(),
             timed: OnceLock::new(),
@@ -166,6 +176,7 @@ impl Coordinator {
             hidden: Arc::default(),
             final_places: BTreeMap::new(),
             arrivals: arrivals::Arrivals::default(),
+            finders: BTreeMap::new(),
             found_by: BTreeMap::new(),
             is_site: false,
             stakes: None,

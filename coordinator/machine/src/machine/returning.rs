@@ -21,6 +21,7 @@ impl Coordinator {
             self.fleet.heard_at.insert(*agent, self.now);
             if !self.fleet.roster.is_further_channel(*agent) {
                 self.recovery(format!("{} is back", self.name_of(*agent)));
+                self.note_cause(format!("{} came back", self.name_of(*agent)));
             }
         }
         // The other phases look at who is there when they end.

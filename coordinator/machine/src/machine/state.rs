@@ -17,8 +17,10 @@ use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Epoch, RunningStep, Tick};
 use serde::{Deserialize, Serialize};
 
+use super::causes::Causes;
 use super::jobs::{JobProgress, Shortfall};
 use super::milestones::Watch;
+use super::model_allocator::Asked;
 use super::stopwatch::Stopwatch;
 use crate::baselines::written::Written;
 
@@ -159,6 +161,9 @@ pub(crate) struct MissionState {
     pub expected: usize,
     /// What is left of a plan that a model wrote.
     pub written: Option<Written>,
+    /// How often the model has been asked for a new one.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub rewrites: u32,
     pub replans: u32,
     /// Those of them that injected failures have caused, where their number says nothing about the plans.
     #[serde(default)]
@@ -169,6 +174,15 @@ pub(crate) struct MissionState {
     /// Ground actions that keep failing, which plans must avoid.
     #[serde(default)]
     pub forbidden: BTreeSet<Act>,
+    /// What has happened since the last plan.
+    #[serde(default, skip_serializing_if = "Causes::is_empty")]
+    pub causes: Causes,
+    /// What a language model has said about the robots of the next plan.
+    #[serde(default, skip_serializing_if = "Asked::is_empty")]
+    pub asked: Asked,
+    /// The ids of the sub-goals that have arrived and been allocated, where the recovery policy does that only once.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub allocated: BTreeSet<String>,
     /// How often the language model was asked again.
     #[serde(default)]
     pub refined: u32,
@@ -205,6 +219,10 @@ pub(crate) struct MissionState {
     pub closing: Option<TeamPlan>,
 }
 
+fn is_zero(count: &u32) -> bool {
+    *count == 0
+}
+
 impl MissionState {
     pub fn new(understanding: Option<MissionSpec>) -> Self {
         MissionState {
@@ -233,6 +251,7 @@ impl MissionState {
             declined_goals: BTreeSet::new(),
             expected: 0,
             written: None,
+            rewrites: 0,
             replans: 0,
             expected_replans: 0,
             plan_start: 0.0,
@@ -243,6 +262,9 @@ impl MissionState {
             allowance: Allowance::default(),
             failures: BTreeMap::new(),
             forbidden: BTreeSet::new(),
+            causes: Causes::default(),
+            asked: Asked::default(),
+            allocated: BTreeSet::new(),
             refined: 0,
             verdict: None,
             details: Details::default(),

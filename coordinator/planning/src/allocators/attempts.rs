@@ -3,7 +3,7 @@
 //! Here an *attempt* is one try to award (*sell*) all *lots*, the parts of the goal, on a fresh [`Market`]. It is
 //! unrelated to an executor's attempt at a step.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
@@ -14,6 +14,7 @@ use super::report::Report;
 use crate::bidding::barred::Bar;
 use crate::bidding::exchange::Exchange;
 use crate::bidding::market::Market;
+use crate::jobs::Cause;
 use crate::operations::Unfit;
 use crate::plan::Plan;
 use crate::plan::allocation::{Cut, NoAllocation};
@@ -80,6 +81,20 @@ pub(crate) struct Attempts<'a> {
     pub partial: Option<Sold<'a>>,
 }
 
+fn unreached_settled_lots(request: &Request, model: &Model, lots: &[Lot]) -> BTreeMap<usize, LeftOut> {
+    let mut dropped = BTreeMap::new();
+    if request.settled.is_empty() {
+        return dropped;
+    }
+    let trace = kept_plan(request, model, lots, &BTreeSet::new()).trace(model, &request.subgoals, lots);
+    for (at, lot) in lots.iter().enumerate() {
+        if trace.achievers[at].is_none() && request.settled.contains(&request.subgoals[lot.subgoal].id) {
+            dropped.insert(at, LeftOut::new(Cause::NotReplanned, false));
+        }
+    }
+    dropped
+}
+
 impl<'a> Attempts<'a> {
     pub fn new(
         request: &'a Request,
@@ -98,6 +113,7 @@ impl<'a> Attempts<'a> {
         let (lots, order) =
             if is_divided { divided(model, &request.subgoals, lots) } else { (lots, Order::new()) };
         Ok(Attempts {
+            dropped: unreached_settled_lots(request, model, &lots),
             lots,
             order,
             rival: Vec::new(),
@@ -107,7 +123,6 @@ impl<'a> Attempts<'a> {
             cancel,
             countdown,
             cut,
-            dropped: BTreeMap::new(),
             failed: Vec::new(),
             dead_end: None,
             why: String::new(),

@@ -52,7 +52,9 @@ impl<'a> Auction<'a> {
         mut request: Request,
         cancel: impl std::ops::Deref<Target = AtomicBool> + Send + Sync + 'a,
     ) -> Self {
-        if request.allocator.is_some() && request.scope != Scope::KeptOnly {
+        let keeps_jobs =
+            request.asks_model() || request.scope == Scope::KeptOnly || !request.settled.is_empty();
+        if request.allocator.is_some() && !keeps_jobs {
             // The user's allocator can only balance the robots' work if it sees all that is left.
             request.kept.clear();
         }

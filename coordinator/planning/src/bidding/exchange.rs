@@ -3,7 +3,7 @@
 //! The auction is written as a coroutine. It runs until it needs bids, leaves its calls here and is resumed with all
 //! their answers, so its course does not depend on who answers first. No runtime, thread or clock is involved.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -14,7 +14,7 @@ use lamma_protocol::message::{Answer, Call, PlanResult};
 
 use super::stage_log::StageLog;
 use crate::plan::lots::Lot;
-use crate::plan::own_methods::Withheld;
+use crate::plan::own_methods::{OpenJob, Withheld};
 
 /// A part of an auction, with its state on the heap.
 ///
@@ -67,12 +67,24 @@ impl Assigned {
 #[derive(Clone, Default)]
 pub(crate) struct Exchange(Arc<Mutex<Shared>>);
 
+/// A lot's sub-goal and goal, which stay the same from one allocation attempt to the next.
+type LotKey = (usize, Condition);
+
+fn key(lot: &Lot) -> LotKey {
+    (lot.subgoal, lot.goal.clone())
+}
+
 #[derive(Default)]
 struct Shared {
     round: Option<Round>,
-    /// The member that the user's allocator has chosen for each lot. The key is the lot's sub-goal and goal, which
-    /// stay the same from one allocation attempt to the next.
-    assigned: BTreeMap<(usize, Condition), Decision>,
+    /// The member that the user's allocator has chosen for each lot.
+    assigned: BTreeMap<LotKey, Decision>,
+    /// The members that keep a lot from the last plan.
+    held: BTreeMap<LotKey, Vec<usize>>,
+    /// The lots whose assignment has been taken back.
+    reopened: BTreeSet<LotKey>,
+    /// During a trial auction: the jobs that the allocator would have been asked about, by lot.
+    trial: Option<BTreeMap<usize, OpenJob>>,
     /// For each member of the auction, its number in the team. Empty if they are the same.
     addresses: Vec<usize>,
     stage_log: StageLog,
@@ -97,7 +109,43 @@ impl Exchange {
     }
 
     pub(crate) fn assign(&self, lot: &Lot, assigned: Decision) {
-        self.shared().assigned.insert((lot.subgoal, lot.goal.clone()), assigned);
+        self.shared().assigned.insert(key(lot), assigned);
+    }
+
+    pub(crate) fn hold(&self, lot: &Lot, members: Vec<usize>) {
+        self.shared().held.insert(key(lot), members);
+    }
+
+    pub(crate) fn holders(&self, lot: &Lot) -> Option<Vec<usize>> {
+        self.shared().held.get(&key(lot)).cloned()
+    }
+
+    /// Takes a lot's assignment back. False if it has none, or has been taken back before.
+    pub(crate) fn reopen(&self, lot: &Lot) -> bool {
+        let (mut shared, key) = (self.shared(), key(lot));
+        if !shared.assigned.get(&key).is_some_and(Result::is_ok) || !shared.reopened.insert(key.clone()) {
+            return false;
+        }
+        shared.assigned.remove(&key);
+        shared.held.remove(&key);
+        true
+    }
+
+    pub(crate) fn begin_trial(&self) {
+        self.shared().trial = Some(BTreeMap::new());
+    }
+
+    /// Notes the jobs, if a trial auction is under way.
+    pub(crate) fn note_on_trial(&self, jobs: &BTreeMap<usize, OpenJob>) -> bool {
+        self.shared().trial.as_mut().map(|trial| trial.extend(jobs.clone())).is_some()
+    }
+
+    /// Forgets the trial's assignments, and returns its jobs.
+    pub(crate) fn end_trial(&self) -> BTreeMap<usize, OpenJob> {
+        let mut shared = self.shared();
+        shared.assigned.clear();
+        shared.reopened.clear();
+        shared.trial.take().unwrap_or_default()
     }
 
     /// Whether the user's allocator has fixed the order of any lots.
@@ -110,7 +158,7 @@ impl Exchange {
     }
 
     pub(crate) fn assigned(&self, lot: &Lot) -> Option<Decision> {
-        self.shared().assigned.get(&(lot.subgoal, lot.goal.clone())).cloned()
+        self.shared().assigned.get(&key(lot)).cloned()
     }
 
     /// Notes that a command of the user's has failed. Nobody is asked any more, and the first such reason is the outcome.

@@ -4,6 +4,7 @@ pub(crate) mod barred;
 pub(crate) mod classes;
 pub(crate) mod exchange;
 mod factored;
+mod held_jobs;
 pub(crate) mod local;
 pub(crate) mod market;
 mod ordered_jobs;

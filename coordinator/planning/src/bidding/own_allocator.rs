@@ -224,17 +224,31 @@ impl Market<'_> {
     }
 
     /// The time until a member's running step ends.
-    fn wait_of(&self, member: usize) -> f64 {
+    pub(super) fn wait_of(&self, member: usize) -> f64 {
         occupying(self.model, member).map(|(_, left)| left).fold(0.0, f64::max)
     }
 
     /// Has the jobs assigned, which are given by lot. The map is that of the catalogue.
-    fn ask_allocator(&self, mut jobs: BTreeMap<usize, OpenJob>, mut catalogue: Option<&mut Catalogue<'_>>) {
+    pub(crate) fn ask_allocator(
+        &self,
+        mut jobs: BTreeMap<usize, OpenJob>,
+        mut catalogue: Option<&mut Catalogue<'_>>,
+    ) {
         jobs.retain(|_, job| !job.bids.is_empty());
+        if self.exchange.note_on_trial(&jobs) {
+            return self.assign_on_trial(&jobs);
+        }
+        let loads = self.assign_held_jobs(&mut jobs);
+        let load = |robot: &str| loads.get(robot).copied().unwrap_or(0.0);
         let offered = BTreeSet::from_iter(jobs.keys().copied());
         let required = self.required_lots();
         for (&lot, job) in &mut jobs {
-            job.after = self.awaited_by(lot).filter(|other| offered.contains(other)).map(job_id).collect();
+            let mut earlier = Vec::from_iter(self.awaited_by(lot).filter(|other| offered.contains(other)));
+            for subgoal in &self.request.subgoals[self.task.lots[lot].subgoal].after {
+                earlier.extend(offered.iter().filter(|&&other| self.task.lots[other].subgoal == *subgoal));
+            }
+            job.after = earlier.into_iter().map(job_id).collect();
+            job.bids.iter_mut().for_each(|(robot, bid)| *bid = thousandths(*bid + load(robot)));
             job.reward = (!required.contains(&lot)).then(|| self.task.worth(&self.task.lots[lot]).reward);
         }
         let Some(allocator) = &self.request.allocator else { return };
@@ -244,12 +258,14 @@ impl Market<'_> {
         let offered = |&member: &usize| OfferedRobot {
             name: self.model.name(member).to_string(),
             at: catalogue.as_ref().and_then(|catalogue| catalogue.place_of_member(member)),
-            free_at: thousandths(self.request.now + self.wait_of(member)),
+            free_at: thousandths(
+                self.request.now + self.wait_of(member) + load(self.model.name(member).as_str()),
+            ),
         };
         let robots = self.request.available.iter().map(offered).collect();
         let (lots, jobs): (Vec<usize>, _) = jobs.into_iter().unzip();
         let (time, may_withhold) = (thousandths(self.request.now), self.request.may_withhold);
-        let request = AllocatorRequest { time, robots, jobs, may_withhold };
+        let request = AllocatorRequest { why: self.request.why.clone(), time, robots, jobs, may_withhold };
         let mut travel = |robot: &str, places: &[String]| match &mut catalogue {
             Some(catalogue) => catalogue.travel_times(robot, places),
             None => places.first().cloned().map_or(Ok(Vec::new()), Err),
@@ -301,6 +317,11 @@ impl Market<'_> {
             seats: Vec::new(),
             reward: None,
             id: job_id(lot),
+            name: if self.request.asks_model() {
+                self.task.job_name(&self.task.lots[lot])
+            } else {
+                String::new()
+            },
             goal: self.task.lots[lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
             bids: bids
                 .iter()

@@ -15,6 +15,15 @@ impl MissionSpec {
         self
     }
 
+    /// The sub-goals that only the preferences ask for.
+    pub fn optional_subgoals(&self) -> impl Iterator<Item = &Subgoal> {
+        let mut optional = BTreeSet::from_iter(self.preferences.iter().filter_map(|(_, it)| it.as_goal()));
+        for group in &self.goal.groups {
+            optional.remove(&group.joint);
+        }
+        self.subgoals.iter().filter(move |subgoal| optional.contains(&subgoal.goal))
+    }
+
     /// Removes from some of its sub-goals what only the preferences ask for.
     pub fn drop_preferred(&self, subgoals: &mut [Subgoal]) {
         let preferred = Vec::from_iter(self.preferences.iter().filter_map(|(_, formula)| formula.as_goal()));

@@ -154,8 +154,11 @@ impl Market<'_> {
         let record = &self.bid_records[lot];
         let all_asked = record.bids.len() + record.refusals.len() >= self.request.available.len();
         Some(match origin {
-            _ if self.assignee(lot) == Some(member) => "the custom allocator assigned it to this robot",
+            _ if self.exchange.holders(&self.task.lots[lot]).is_some_and(|it| it.contains(&member)) => {
+                "it keeps the job from the last plan"
+            }
             _ if self.is_models_choice(lot, member) => MODELS_CHOICE,
+            _ if self.assignee(lot) == Some(member) => "the custom allocator assigned it to this robot",
             Origin::Robots | Origin::Joint | Origin::Improved if record.winners.contains(&member) => {
                 if record.has_crew {
                     "the job needs a crew, and this choice of robots lets the team finish earliest"
@@ -188,6 +191,9 @@ impl Market<'_> {
     fn is_models_choice(&self, lot: usize, member: usize) -> bool {
         let subgoal = &self.request.subgoals[self.task.lots[lot].subgoal];
         let robot = &self.model.team.members[member];
+        if self.request.asks_model() {
+            return self.assignee(lot) == Some(member);
+        }
         self.request.rule == AllocationRule::AsAdvised
             && robot.is_one_of(&subgoal.advice)
             && !robot.is_one_of(&subgoal.meant_for)

@@ -8,6 +8,7 @@ mod hand_overs;
 mod on_request;
 mod overlaps;
 mod recharging;
+mod repair_by_allocator;
 mod replanning;
 mod resume;
 mod same_robot;
@@ -123,12 +124,16 @@ fn allocate_and_improve<'a>(
         let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
         let (asked, quick, afresh) = (request, replanning::quick_request(request), OnceLock::new());
         let request = quick.as_ref().unwrap_or(asked);
-        let mut declined = Vec::new();
+        let (mut declined, released) = (Vec::new(), OnceLock::new());
         let mut attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
         if let Some(Sold { market, plan, report }) = resume::resume(&attempts) {
             let (plan, unrestored) = tidy::go_on(&market, plan).await;
             return Ok(explained(Sold { market, plan, report }, declined, unrestored));
         }
+        if let Some(request) = repair_by_allocator::hold_kept_jobs(&attempts) {
+            attempts.request = released.get_or_init(|| request);
+        }
+        Box::pin(repair_by_allocator::ask_at_once(&attempts)).await;
         let Sold { market, plan, report } = match search {
             Search::Full => allocate(attempts, &mut declined).await?,
             Search::OneAttempt => {

@@ -19,7 +19,8 @@ pub(super) const RESUMED: &str = "resumed";
 
 pub(super) fn resume<'a>(attempts: &Attempts<'a>) -> Option<Sold<'a>> {
     let (request, model) = (attempts.request, attempts.model);
-    if !request.may_resume || request.has_own_method() || request.delays.values().any(|delay| delay.is_new) {
+    let is_users = request.has_own_planner || request.allocator.is_some() && !request.asks_model();
+    if !request.may_resume || is_users || request.delays.values().any(|delay| delay.is_new) {
         return None;
     }
     let served = BTreeSet::from_iter(request.kept.iter().flat_map(|step| &step.subgoals));

@@ -42,8 +42,7 @@ pub enum AllocationRule {
     /// The shortest makespan, over everybody's bids.
     #[default]
     Shortest,
-    /// The language model, where it named robots: nobody else is asked, whether they can do it or not. To
-    /// compare with.
+    /// The language model, where it named robots in its reading: nobody else is asked, whether they can do it or not.
     AsAdvised,
 }
 

@@ -44,6 +44,9 @@ impl OwnMethods {
 pub struct OpenJob {
     /// Unique among the jobs of one request.
     pub id: String,
+    /// What people call it.
+    #[serde(skip)]
+    pub name: String,
     /// What shall hold, in PDDL.
     pub goal: Vec<String>,
     /// By robot: the time from now until it would be done, with the wait for its running step. There is at least one.
@@ -96,8 +99,10 @@ pub struct OfferedRobot {
 }
 
 /// What an [`OwnAllocator`] is asked.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct AllocatorRequest {
+    /// What has happened since the last plan, such as "robot1 was lost at time 3".
+    pub why: String,
     /// The logical time at which the plan starts.
     pub time: f64,
     /// All that are available.
@@ -110,7 +115,7 @@ pub struct AllocatorRequest {
 }
 
 /// What an [`OwnAllocator`] answers.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Assignment {
     /// For each job: its robots, each with the job's position in that robot's list, or why it has none. They are one that
     /// has a bid for it, or one for each seat in the order of the seats.
@@ -120,7 +125,7 @@ pub struct Assignment {
 }
 
 /// Why an [`OwnAllocator`] gives a job to no robot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Withheld {
     /// It is offered again at the next arrival or fault, or when a robot has finished its list.
     Deferred,
@@ -158,4 +163,10 @@ pub trait OwnAllocator: Debug + Send + Sync + RefUnwindSafe {
         limit: Duration,
         cancel: &AtomicBool,
     ) -> Result<Assignment, String>;
+
+    /// Questions to a language model are dear. So a repair asks it only about the jobs that have no robot, and about all
+    /// of them at once.
+    fn is_model(&self) -> bool {
+        false
+    }
 }

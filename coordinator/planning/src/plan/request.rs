@@ -94,6 +94,8 @@ pub struct Request {
     /// Shared by the requests of one team.
     pub recogniser: Arc<Recogniser>,
     pub scope: Scope,
+    /// The ids of the sub-goals that get no new steps: what the kept steps do not reach of them is left out.
+    pub settled: BTreeSet<String>,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
     pub sequel: Sequel,
@@ -107,8 +109,10 @@ pub struct Request {
     /// What is minimised, if not the makespan.
     pub metric: Option<Metric>,
     pub rule: AllocationRule,
-    /// The user's allocator. Its assignment is final: no later stage moves a job to another robot.
+    /// The user's allocator, or a language model. Its assignment is final: no later stage moves a job to another robot.
     pub allocator: Option<Arc<dyn OwnAllocator>>,
+    /// What it is told has happened.
+    pub why: String,
     /// Whether it may defer and decline jobs, and the goals that it has declined before.
     pub may_withhold: bool,
     pub declined_goals: BTreeSet<Condition>,
@@ -168,6 +172,7 @@ impl Request {
             recogniser: Arc::default(),
             sequel: Sequel::Awaited,
             scope: Scope::Everything,
+            settled: BTreeSet::new(),
             is_online: false,
             energy: None,
             leaves_charge_to_dispatcher: false,
@@ -175,6 +180,7 @@ impl Request {
             metric: None,
             rule: AllocationRule::Shortest,
             allocator: None,
+            why: String::new(),
             may_withhold: false,
             declined_goals: BTreeSet::new(),
             has_own_planner: false,
@@ -191,6 +197,11 @@ impl Request {
     /// Whether the user's allocator or planner is at work, whose results no search may replace.
     pub(crate) fn has_own_method(&self) -> bool {
         self.allocator.is_some() || self.has_own_planner
+    }
+
+    /// Whether a language model is the allocator.
+    pub(crate) fn asks_model(&self) -> bool {
+        self.allocator.as_ref().is_some_and(|allocator| allocator.is_model())
     }
 
     /// Those of these facts that hold, and that other missions have asked for. A fact about a robot, or about one of the

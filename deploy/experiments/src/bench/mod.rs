@@ -16,4 +16,5 @@ pub mod references;
 pub mod results;
 pub mod suite;
 pub mod table;
+pub mod task;
 pub mod variant;

@@ -138,6 +138,13 @@ fn metrics(all: &[Results]) -> Table {
          and Eff are averaged over successes, Exe over tasks in which a robot acted"
             .to_owned(),
     ];
+    let versions = Vec::from_iter(all.iter().filter_map(|it| it.value["version"].as_str()).map(plain));
+    match &versions[..] {
+        [] => {}
+        [first, others @ ..] if others.iter().all(|it| it == first) => notes.push(format!("tasks: {first}")),
+        _ => notes
+            .push(format!("the rows have different tasks, and cannot be compared: {}", versions.join("; "))),
+    }
     let unrequested = Vec::from_iter(all.iter().map(|it| it.value["table"]["all"]["unrequested"].as_u64()));
     if unrequested.iter().any(Option::is_some) {
         let counts = unrequested.iter().map(|count| count.map_or("-".into(), |count| count.to_string()));

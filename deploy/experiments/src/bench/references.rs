@@ -1,21 +1,23 @@
-//! The best schedule known of each task of a file, and a proved bound: written into the file's `reference` keys.
+//! The best schedule known of each task of a file, and a proved bound: for a task file's `reference` keys, and for
+//! MAT-THOR, whose files have none.
 //!
 //! The team's joint task is scheduled by propositional planning (`lamma_planner::Scheduler`) from its goal as
 //! given, without language and without a run. The result depends on nothing but the file and the budget, which
 //! is counted in conflicts of the solver.
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 use lamma_domains::records::records;
-use lamma_domains::tasks::{Reference, Task, read_one};
+use lamma_domains::tasks::Reference;
 use lamma_planner::{MakespanLimits, Outcome, SearchOptions};
 use lamma_planning::proof::bound::JointTask;
 use lamma_team::error::Failure;
 
-use crate::bench::suite::read_text;
+use crate::bench::suite::{Suite, read_text};
+use crate::bench::task::{Task, TaskReader, world_of};
+use crate::engine::inputs::is_same_file;
 
 /// Conflicts of the solver for one task.
 const CONFLICTS: u64 = 400_000;
@@ -24,13 +26,57 @@ const SIZE: u64 = 40_000_000;
 /// States of the search for a first schedule where the solver gives up.
 const EXPANSIONS: u64 = 200_000;
 
-/// Works out the reference of each task and writes it into the file. All else in it stays as it was written.
-pub fn write(file: &Path, say: impl Fn(std::fmt::Arguments<'_>)) -> Result<u8, Failure> {
-    let text = read_text(file)?;
+/// Gives each task of a suite that can be run its reference, if one is found.
+pub fn add_to(suite: &mut Suite) {
+    for entry in suite.entries.iter_mut().filter(|entry| entry.impossible.is_none()) {
+        entry.task.reference = reference(&entry.task).ok();
+    }
+}
+
+/// Writes the tasks of a suite that can be run to a new task file, each with its reference.
+pub fn export(suite: &Suite, file: &Path, say: impl Fn(std::fmt::Arguments<'_>)) -> Result<u8, Failure> {
+    refuse_existing(file)?;
+    let mut text = String::new();
+    for entry in &suite.entries {
+        match &entry.impossible {
+            Some(why) => {
+                say(format_args!("{:<20} left out, since its goal is unreachable: {why}", entry.task.id))
+            }
+            None => text += &(serde_json::to_string(&entry.task.household()).map_err(Failure::fault)? + "\n"),
+        }
+    }
+    write_text(&text, file, say)
+}
+
+fn refuse_existing(file: &Path) -> Result<(), Failure> {
+    if file.exists() {
+        return Err(Failure::bad_input(format!(
+            "{} already exists: remove it, or name another file",
+            file.display()
+        )));
+    }
+    Ok(())
+}
+
+/// Works out the reference of each task of a file, and writes it into that file or into a `copy`. All else stays as it was
+/// written.
+pub fn write(file: &Path, copy: Option<&Path>, say: impl Fn(std::fmt::Arguments<'_>)) -> Result<u8, Failure> {
+    let (text, copy) = (read_text(file)?, copy.filter(|copy| !is_same_file(copy, file)));
+    if let Some(copy) = copy {
+        refuse_existing(copy)?;
+        if copy.parent() != file.parent() && records(&text).iter().any(|record| world_of(record).is_some()) {
+            let why = "names worlds by their paths, so write the new file into the same folder";
+            return Err(Failure::bad_input(format!("{} {why}", file.display())));
+        }
+    }
+    write_text(&text, copy.unwrap_or(file), say)
+}
+
+fn write_text(text: &str, file: &Path, say: impl Fn(std::fmt::Arguments<'_>)) -> Result<u8, Failure> {
     let (mut out, mut copied) = (String::with_capacity(text.len() * 2), 0);
-    let (mut known, mut tight, mut ids) = (0, 0, BTreeMap::new());
-    for record in records(&text) {
-        let task = match read_one(&record, &mut ids) {
+    let (mut known, mut tight, mut reader) = (0, 0, TaskReader::new(file));
+    for record in records(text) {
+        let task = match reader.read(&record) {
             Ok(task) => task,
             Err(problems) => {
                 problems.iter().for_each(|problem| say(format_args!("not read: {problem}")));
@@ -60,6 +106,7 @@ pub fn write(file: &Path, say: impl Fn(std::fmt::Arguments<'_>)) -> Result<u8, F
 
 /// The shortest schedule found for the task's goal, and the bound that was proved.
 fn reference(task: &Task) -> Result<Reference, String> {
+    let task = task.household().ok_or("reference schedules are computed only in the household")?;
     if task.rules.travel {
         return Err("the task uses travel times, but reference schedules are computed in unit steps".into());
     }

@@ -6,12 +6,20 @@ use std::path::{Path, PathBuf};
 
 use lamma_domains::matthor::{RobotIds, TruthEntry, import};
 use lamma_domains::records::records;
+use lamma_domains::seed::Seed;
 use lamma_domains::{generate, scene, tasks};
 use lamma_pddl::decode;
 use lamma_team::error::Failure;
 use serde::Serialize;
 
 use crate::bench::evaluator::truth_of;
+use crate::bench::task::{Task, TaskReader};
+
+/// The releases of MAT-THOR, by the fingerprints of their files.
+const VERSIONS: [(u64, &str); 2] = [
+    (0x73ab_1918_48d7_0ca2, "MAT-THOR of June 2025 (51 lines)"),
+    (0x854e_9d72_ba97_3179, "MAT-THOR at commit 014ec98 of January 2026 (73 lines)"),
+];
 
 /// A suite.
 pub struct Suite {
@@ -25,6 +33,8 @@ pub struct Suite {
     pub notes: Vec<String>,
     /// Whether some tasks are set aside, so that the table tells the others apart.
     pub imported: bool,
+    /// Which release of MAT-THOR it is, if it was read from such files.
+    pub version: Option<String>,
     /// Whether the tasks' own goals are planned for.
     pub goals_given: bool,
 }
@@ -49,7 +59,7 @@ impl fmt::Display for Unread {
 /// A task of a suite.
 pub struct Entry {
     /// The task.
-    pub task: tasks::Task,
+    pub task: Task,
     /// What was repaired when it was read.
     pub repairs: Vec<String>,
     /// Why its goal can never hold in its scene, if so.
@@ -72,15 +82,23 @@ pub fn generated(count: usize, seed: u64) -> Result<Suite, Failure> {
     let mut entries = Vec::new();
     for scene in scene::names() {
         let tasks = generate::tasks(&scene, count, seed).map_err(Failure::bad_input)?;
-        entries.extend(tasks.into_iter().map(Entry::of));
+        entries.extend(tasks.into_iter().map(|task| Entry::of(task.into())));
     }
     let name = format!("{count} generated tasks in each floor plan");
-    Ok(Suite { name, entries, unread: Vec::new(), notes: Vec::new(), imported: false, goals_given: false })
+    Ok(Suite {
+        name,
+        entries,
+        unread: Vec::new(),
+        notes: Vec::new(),
+        imported: false,
+        version: None,
+        goals_given: false,
+    })
 }
 
 impl Entry {
-    fn of(task: tasks::Task) -> Entry {
-        let truth = truth_of(&task.goal);
+    fn of(task: Task) -> Entry {
+        let truth = task.household().map_or_default(|task| truth_of(&task.goal));
         Entry { task, repairs: Vec::new(), impossible: None, set_aside: None, truth }
     }
 }
@@ -94,7 +112,13 @@ pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
 /// The tasks of a JSON Lines file.
 pub fn own(file: &Path) -> Result<Suite, Failure> {
     let text = read_text(file)?;
-    let tasks::Reading { tasks, problems } = tasks::read_all(&records(&text));
+    let (mut reader, mut tasks, mut problems) = (TaskReader::new(file), Vec::new(), Vec::new());
+    for record in records(&text) {
+        match reader.read(&record) {
+            Ok(task) => tasks.push(task),
+            Err(wrong) => problems.extend(wrong),
+        }
+    }
     if tasks.is_empty() {
         let lines: Vec<String> = problems.iter().map(|p| format!("{}: {p}", file.display())).collect();
         return Err(Failure::bad_input(match lines.as_slice() {
@@ -113,6 +137,7 @@ pub fn own(file: &Path) -> Result<Suite, Failure> {
         unread: problems.into_iter().map(unread).collect(),
         notes: Vec::new(),
         imported: false,
+        version: None,
         goals_given: false,
     })
 }
@@ -154,19 +179,23 @@ pub fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> 
         unread: Vec::new(),
         notes: Vec::new(),
         imported: true,
+        version: None,
         goals_given: false,
     };
+    let mut contents = Vec::new();
     for file in files {
+        let text = read_text(&file)?;
+        contents.push(String::from_iter(text.split_whitespace()));
         let name = file.strip_prefix(above).unwrap_or(&file).to_string_lossy().into_owned();
         // Folders say the category as names do, and keep the ids of files of one name apart.
-        let found = import(&name.replace('/', "-"), &read_text(&file)?, "mat-thor", &robots);
+        let found = import(&name.replace('/', "-"), &text, "mat-thor", &robots);
         for line in found.unread {
             suite.unread.push(Unread { file: name.clone(), line: line.line, what: line.what });
         }
         for line in found.tasks {
             let disagrees = (!line.agreement.agrees).then(|| line.agreement.reasons.join("; "));
             suite.entries.push(Entry {
-                task: line.task,
+                task: line.task.into(),
                 repairs: line.repairs,
                 set_aside: line.impossible.clone().or(disagrees),
                 impossible: line.impossible,
@@ -186,5 +215,15 @@ pub fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> 
          with the instruction)",
         suite.unread.len()
     ));
+    suite.version = Some(version(contents, all + suite.unread.len()));
     Ok(suite)
+}
+
+fn version(mut contents: Vec<String>, lines: usize) -> String {
+    contents.sort();
+    let fingerprint = Seed::new(0, &Vec::from_iter(contents.iter().map(String::as_str))).next_u64();
+    match VERSIONS.iter().find(|(known, _)| *known == fingerprint) {
+        Some((_, name)) => (*name).to_owned(),
+        None => format!("no whole release of MAT-THOR ({lines} lines, fingerprint {fingerprint:016x})"),
+    }
 }

@@ -62,6 +62,7 @@ pub fn rows(suite: &Suite, finished: &[Finished]) -> Vec<Row> {
         }
         let agreeing: Vec<&Finished> = all.iter().copied().filter(kept).collect();
         rows.push(Row::of("all, goal agrees", &agreeing));
+        rows.retain(|row| row.n > 0 || row.name == "all");
     }
     // With the tasks' labelled goals given, a goal that is neither reached nor proved unreachable is a failure.
     if suite.imported && suite.goals_given {
@@ -216,6 +217,9 @@ pub fn text(name: &str, rows: &[Row]) -> String {
 
 /// What RU and Eff were measured against.
 pub fn references_line(suite: &Suite, travel: bool) -> String {
+    if travel && suite.imported {
+        return "RU and Eff: not measured, since the references are in unit steps and do not apply with --travel".into();
+    }
     if travel {
         return "RU and Eff: relative to the run's own first plan, if that plan was proved shortest or the run \
             had to replan (with --travel, the references in task files do not apply because they are in unit \
@@ -225,6 +229,13 @@ pub fn references_line(suite: &Suite, travel: bool) -> String {
     let n = suite.entries.len();
     let known = || suite.entries.iter().filter_map(|e| e.task.reference);
     let tight = known().filter(|r| r.makespan == r.lower_bound).count();
+    if suite.imported {
+        return format!(
+            "RU and Eff: relative to the shortest schedule that a central solver finds from the task's own goal, for \
+             {} of {n} tasks ({tight} of them proved to be the shortest)",
+            known().count()
+        );
+    }
     format!(
         "RU and Eff: relative to the best known schedule, which is the \
          file's reference for {} of {n} tasks ({tight} of \

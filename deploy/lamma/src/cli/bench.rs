@@ -116,9 +116,9 @@ pub struct BenchOptions {
     #[arg(long)]
     pub compat: bool,
     /// Instead of running the tasks, compute each task's reference schedule and lower bound, and write them to the task
-    /// file.
-    #[arg(long, requires = "tasks", conflicts_with_all = ["goals_given", "compat", "only"])]
-    pub write_references: bool,
+    /// file. With FILE, write a new task file, which `lamma study` and `lamma fault` can read.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["goals_given", "compat", "only", "codmap"])]
+    pub write_references: Option<Option<PathBuf>>,
     /// Options shared with other commands.
     #[command(flatten)]
     pub common: CommonArgs,

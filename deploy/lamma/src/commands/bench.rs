@@ -31,6 +31,7 @@ use lamma_team::{exit, json};
 use serde_json::{Value, json};
 
 use crate::cli::{BenchArgs, CombinerArg, Format};
+use crate::console::is_verbose;
 use crate::doctor;
 use crate::out::{say, table_text};
 use crate::request;
@@ -53,12 +54,18 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
             )));
         }
     }
-    if args.write_references
-        && let Some(file) = &args.tasks
-    {
-        return references::write(file, |line| say(line));
+    match (&args.write_references, &args.tasks) {
+        (None, _) => {}
+        (Some(copy), Some(file)) => return references::write(file, copy.as_deref(), |line| say(line)),
+        (Some(Some(file)), None) => return references::export(&suite, file, |line| say(line)),
+        (Some(None), None) => {
+            return Err(Failure::bad_input("these tasks have no task file: write --write-references FILE"));
+        }
     }
     check_lm(&args.common)?;
+    if suite.imported && !args.common.travel {
+        references::add_to(&mut suite);
+    }
     if !args.goals_given && (args.common.lm == "openai" || args.common.lm.starts_with("record:")) {
         doctor::model::warn(args.common.lm_url.clone(), args.common.lm_model.clone());
     }
@@ -211,13 +218,19 @@ fn try_one(
     spec.options.falls_back = args.fall_back;
     spec.lm.budget = budget;
     let world = Arc::new(spec.world()?);
-    let World::Household(setup) = &*world else {
-        return Err(Failure::fault("a benchmark task must be a household task"));
-    };
     spec.faults()?;
-    let launched = measured(spec, world.clone(), args.common.bus, folder, &mut Silent)?.launched?;
+    let lacks_reference = args.mat_thor.is_some() && spec.reference.is_none();
+    let mut launched = measured(spec, world.clone(), args.common.bus, folder, &mut Silent)?.launched?;
+    if lacks_reference {
+        // The run would be compared with its own plan.
+        let metrics = &mut launched.result.metrics;
+        (metrics.ru, metrics.eff, metrics.measured_against) = (None, None, None);
+    }
     let json = json::run(&launched, args.common.bus, args.common.seed, &args.common.lm);
-    let compat = args.compat.then(|| evaluator::score(setup, &launched.result, &entry.truth)).flatten();
+    let compat = match &*world {
+        World::Household(setup) if args.compat => evaluator::score(setup, &launched.result, &entry.truth),
+        _ => None,
+    };
     Ok((launched.result, json, compat))
 }
 
@@ -261,7 +274,7 @@ fn report(
             for table in tables.iter().filter(|table| !table.rows.is_empty()) {
                 say(format_args!("\n{}", table_text(table).trim_end()));
             }
-            if suite.imported || suite.has_the_papers_categories() {
+            if is_verbose() && (suite.imported || suite.has_the_papers_categories()) {
                 say(published::text().trim_end());
             }
             suite.unread.iter().for_each(say);
@@ -318,6 +331,9 @@ fn value(args: &BenchArgs, variant: &Configuration, suite: &Suite, finished: &[F
         value["partial"] = json!(true);
         value["planned"] = json!(suite.entries.len());
     }
+    if let Some(version) = &suite.version {
+        value["version"] = json!(version);
+    }
     if !suite.unread.is_empty() {
         value["not_read"] = json!(suite.unread);
     }
@@ -333,6 +349,9 @@ fn print(args: &BenchArgs, variant: &Configuration, suite: &Suite, finished: &[F
     };
     partial(finished.len(), suite.entries.len()).into_iter().for_each(say);
     say(table::text(&name, &rows(args, suite, finished)).trim_end());
+    if let Some(version) = &suite.version {
+        say(format_args!("tasks: {version}. \"goal agrees\": without the lines that are set aside"));
+    }
     if let Some(answers) = answers {
         say(&answers);
         say(answers.modules().text().trim_end());

@@ -10,7 +10,7 @@ use lamma_protocol::{counted, shell_word};
 use lamma_site::{Generated, SiteNumber};
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::team::machines::language_model;
+use lamma_team::team::reader::language_model;
 use lamma_team::text::plain;
 
 use super::phrases::model_of;

@@ -9,7 +9,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::LmSpec;
 use lamma_team::run::user_world::{UserWorld, vocabulary};
-use lamma_team::team::machines::language_model;
+use lamma_team::team::reader::language_model;
 
 use crate::cli::NewArgs;
 use crate::out::say;

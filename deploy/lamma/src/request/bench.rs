@@ -6,22 +6,27 @@ use lamma_domains::scene;
 use lamma_domains::world::Rules;
 use lamma_experiments::bench::method::{MethodKind, Switch, Switches};
 use lamma_experiments::bench::suite::{Entry, Suite, generated, mat_thor, own};
+use lamma_experiments::bench::task::Setting;
 use lamma_experiments::bench::variant::Configuration;
 use lamma_experiments::identity_of_parts;
 use lamma_experiments::result_log::{Earlier, ResultLog};
 use lamma_team::error::Failure;
 use lamma_team::run::folder::RunDir;
 use lamma_team::run::spec::{Allocator, RunSpec};
+use lamma_team::run::user_world::UserWorld;
 use lamma_team::run::world::{Household, Task, WorldSource};
 
 use super::run::{own_methods, script, spec_from};
+use super::world::folder_of;
 use crate::cli::{BenchArgs, CommonArgs, Format};
 
 /// Reads what the arguments name.
 pub fn read(args: &BenchArgs) -> Result<Suite, Failure> {
     let mut suite = named(args)?;
     let mut scenes = Vec::new();
-    let is_in = |entry: &Entry, name: &str| scene::load(&entry.task.scene).is_ok_and(|own| own.scene == name);
+    let is_in = |entry: &Entry, name: &str| {
+        entry.task.household().is_some_and(|task| scene::load(&task.scene).is_ok_and(|own| own.scene == name))
+    };
     for typed in args.scene.iter().filter(|typed| !typed.trim().is_empty()) {
         let name = scene::load(typed).map_err(Failure::bad_input)?.scene;
         if !suite.entries.iter().any(|entry| is_in(entry, &name)) {
@@ -33,6 +38,16 @@ pub fn read(args: &BenchArgs) -> Result<Suite, Failure> {
         scenes.push(name);
     }
     suite.entries.retain(|entry| scenes.is_empty() || scenes.iter().any(|name| is_in(entry, name)));
+    if let Some(entry) = suite.entries.iter().find(|entry| entry.task.household().is_none()) {
+        let is_household_only = args.method != [MethodKind::LammaP] || !args.without.is_empty();
+        if is_household_only || args.common.hide || args.common.travel || args.compat {
+            return Err(Failure::bad_input(format!(
+                "the task {} names a world, but the baselines, --without, --hide, --travel and --compat only apply to \
+                 scenes: remove the option, or move the task to another file",
+                entry.task.id
+            )));
+        }
+    }
     Ok(Suite { goals_given: args.goals_given, ..suite })
 }
 
@@ -50,24 +65,32 @@ fn named(args: &BenchArgs) -> Result<Suite, Failure> {
 /// The run of a task.
 pub fn spec(args: &BenchArgs, entry: &Entry) -> Result<RunSpec, Failure> {
     let task = &entry.task;
-    let wanted = if args.goals_given {
-        Task::Goal(task.goal.clone())
-    } else {
-        Task::Instruction { text: task.instruction.clone(), assume: args.common.assume }
+    let instruction = Task::Instruction { text: task.instruction.clone(), assume: args.common.assume };
+    let mut spec = match &task.setting {
+        Setting::Household(task) => {
+            let household = Household {
+                scene: task.scene.clone(),
+                team: team(&task.team).map_err(Failure::bad_input)?,
+                objects: task.objects.clone(),
+                rules: Rules { travel: task.rules.travel || args.common.travel, ..task.rules.clone() },
+                task: if args.goals_given { Task::Goal(task.goal.clone()) } else { instruction },
+                score: Some(task.goal.clone()),
+            };
+            spec_from(&args.common, WorldSource::Household(household))
+        }
+        Setting::World { folder, goal } => {
+            let wanted = if args.goals_given { Task::Condition(goal.clone()) } else { instruction };
+            let source = WorldSource::of_world(UserWorld::folder(&folder_of(folder)?)?, Some(wanted))?;
+            let mut spec = spec_from(&args.common, source).with_equipment()?;
+            spec.options.judged_by = (!args.goals_given).then(|| goal.clone());
+            spec
+        }
     };
-    let household = Household {
-        scene: task.scene.clone(),
-        team: team(&task.team).map_err(Failure::bad_input)?,
-        objects: task.objects.clone(),
-        rules: Rules { travel: task.rules.travel || args.common.travel, ..task.rules.clone() },
-        task: wanted,
-        score: Some(task.goal.clone()),
-    };
-    let mut spec = spec_from(&args.common, WorldSource::Household(household));
     spec.id = task.id.clone();
     spec.events = script(&args.common)?;
     // The file's reference is in unit steps, unless the task itself asks for travel.
-    let known = task.reference.filter(|_| !args.common.travel || task.rules.travel);
+    let known =
+        task.reference.filter(|_| !args.common.travel || task.household().is_some_and(|it| it.rules.travel));
     spec.reference = known.map(|r| (f64::from(r.makespan), f64::from(r.steps)));
     Ok(spec)
 }

@@ -217,7 +217,7 @@ pub fn check_lm_settings(
              --lm-url and --lm-model",
         ));
     }
-    lamma_team::team::machines::language_model(lm, seed).map(drop)
+    lamma_team::team::reader::language_model(lm, seed).map(drop)
 }
 
 fn lm_spec(common: &CommonArgs) -> LmSpec {

@@ -118,7 +118,8 @@ fn any_two_of_several_things_are_enough() {
     assert_eq!(each(&given, "/metrics/sr"), json!([1.0, 1.0, 1.0]), "{given:#}");
     let actions = given["tasks"][0]["plan"]["actions"].as_array().unwrap();
     assert_eq!(actions.iter().filter(|step| step["action"] == "PutObject").count(), 2, "{actions:?}");
-    let text = String::from_utf8(output(&folder, &[&args[..], &["--scene", "201"]].concat()).stdout).unwrap();
+    let text =
+        String::from_utf8(output(&folder, &[&args[..], &["--scene", "201", "-v"]].concat()).stdout).unwrap();
     assert!(text.contains("MAT2-THOR") && text.contains("0.59"), "{text}");
     assert_eq!(output(&folder, &[&args[..], &["--scene", "FloorPlan7"]].concat()).status.code(), Some(20));
 }

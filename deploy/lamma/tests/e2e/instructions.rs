@@ -286,14 +286,14 @@ fn an_invariant_on_a_number_is_kept() {
 #[ignore = "long"]
 fn a_chat_model_allocates_in_any_world_and_its_draft_is_not_executed() {
     let folder = shipped("allocator", "warehouse", 4, 4);
-    let answer = |bay: &str, robot: &str| {
+    let answer = |bay: &str| {
         let goal = json!([{"predicate": "tote-at", "args": {"1": "tote1", "2": bay}, "value": true}]);
-        json!({"steps": [{"text": "bring it", "goal": goal, "allocated": [robot]}]})
+        json!({"steps": [{"text": "bring it", "goal": goal}]})
     };
     for robot in ["r2", "r3"] {
-        let url = model(move |_, body| {
-            assert!(body["messages"].to_string().contains("heavy: tote4"), "{body}");
-            format!("<thought>{:#}</thought>{}", answer("bay9", "r1"), answer("bay3", robot))
+        let url = model(move |asked, _| match asked {
+            "robots" => format!("<thought>{:#}</thought>{}", json!({"1": ["r1"]}), json!({"1": [robot]})),
+            _ => format!("<thought>{:#}</thought>{}", answer("bay9"), answer("bay3")),
         });
         let (code, result) = solve(
             &folder,

@@ -20,7 +20,7 @@ fn create(folder: Folder, source: &[&str]) -> Folder {
     folder
 }
 
-fn shipped(name: &str) -> Folder {
+pub fn shipped(name: &str) -> Folder {
     let folder = Folder::new("jobs");
     assert!(output(&folder, &["new", "--world", name]).status.success());
     std::fs::rename(folder.0.join(name), folder.0.join("w")).unwrap();

@@ -4,7 +4,6 @@
 use std::str::FromStr;
 
 use lamma_domains::seed::Seed;
-use lamma_machine::machine::Recovery;
 use lamma_pddl::ast::Condition;
 use lamma_planning::mission::Subjects;
 use lamma_planning::mission::understand::MissionSpec;
@@ -141,10 +140,6 @@ pub(crate) fn of_run(spec: &RunSpec, world: &World) -> Result<Vec<Time>, Failure
             "executors, which follow the wall clock: use `lamma up` and `submit --after`",
         ),
         (!spec.method.divide, "--without S, which merges all goals into one job: remove that option"),
-        (
-            matches!(spec.options.coordinator.recovery, Recovery::None | Recovery::Retry),
-            "--recovery none or retry, which allocate only once: use repair or replan",
-        ),
         (!spec.hidden()?.is_empty(), "hidden state: pass --reveal, or remove --hide"),
         (
             !spec.source.has_at_most_rewards()?,

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use lamma_machine::machine::Recovery;
 use lamma_pddl::ast::Condition;
 use lamma_planning::jobs::index::only_fact;
 use lamma_planning::mission::understand::MissionSpec;
@@ -44,15 +43,10 @@ pub(super) fn check(spec: &RunSpec, world: &World) -> Result<bool, Failure> {
     }
     let parts = task.goal.conjuncts();
     let conflicts = [
-        (spec.instruction().is_some(), "an instruction, whose reader would see them: use --goal"),
         (spec.solve_only, "`solve`, which carries out no step: use `lamma run`"),
         (!spec.executors.is_empty(), "executors: remove --executor"),
         (spec.options.coordinator.given_plan.is_some(), "--execute-plan, since a fixed plan cannot react"),
         (!spec.method.divide, "--without S, which merges all goals into one job"),
-        (
-            matches!(spec.options.coordinator.recovery, Recovery::None | Recovery::Retry),
-            "--recovery none or retry, which allocate only once",
-        ),
         (!spec.hidden()?.is_empty(), "hidden state"),
         (!spec.source.has_at_most_rewards()?, "constraints, or preferences other than rewards"),
         (parts.iter().any(|part| matches!(part, Condition::Forall(..))), "a `forall` goal: list its facts"),

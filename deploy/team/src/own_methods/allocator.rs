@@ -202,7 +202,7 @@ mod tests {
             allocator(&OwnMethods { allocator: Some(line.into()), ..OwnMethods::default() }, 0).unwrap();
         let jobs = vec![OpenJob { id: "j1".into(), bids: [("r1".into(), 1.0)].into(), ..OpenJob::default() }];
         let robots = vec![OfferedRobot { name: "r1".into(), at: None, free_at: 0.0 }];
-        let request = AllocatorRequest { time: 0.0, robots, jobs, may_withhold: true };
+        let request = AllocatorRequest { why: String::new(), time: 0.0, robots, jobs, may_withhold: true };
         [(); 2].map(|()| {
             allocator.assign(&request, &mut |_, _| Ok(Vec::new()), Duration::from_secs(60), &false.into())
         })

@@ -100,8 +100,9 @@ fn entries<'de, D: Deserializer<'de>>(object: D) -> Result<Vec<(String, Vec<Stri
 
 /// The line that asks for an assignment.
 pub(super) fn request(request: &AllocatorRequest, seed: u64) -> String {
-    let AllocatorRequest { time, robots, jobs, may_withhold } = request;
-    let mut line = json!({ "type": "allocate", "seed": seed, "time": time, "robots": robots, "jobs": jobs });
+    let AllocatorRequest { why, time, robots, jobs, may_withhold } = request;
+    let mut line =
+        json!({ "type": "allocate", "seed": seed, "time": time, "why": why, "robots": robots, "jobs": jobs });
     line["accepts"] =
         if *may_withhold { json!(["ordered", "deferred", "declined"]) } else { json!(["ordered"]) };
     // A question that cannot be answered ends the run, so a program has to know whether it may ask.
@@ -235,7 +236,7 @@ mod tests {
         let shown = |job: Result<Vec<(String, usize)>, Withheld>| {
             job.map_or_else(|how| format!("{how:?}"), |it| it[0].0.clone())
         };
-        read(&line, &AllocatorRequest { time: 0.0, robots, jobs, may_withhold: true })
+        read(&line, &AllocatorRequest { why: String::new(), time: 0.0, robots, jobs, may_withhold: true })
             .map(|assignment| assignment.jobs.into_iter().map(shown).collect())
             .map_err(|nonsense| nonsense.to_string())
     }
@@ -247,7 +248,7 @@ mod tests {
         let robots =
             ["r1", "r2", "r3"].map(|name| OfferedRobot { name: name.into(), at: None, free_at: 0.0 }).into();
         let line = format!(r#"{{"type": "assignment", "robots": {lists}}}"#);
-        match read(&line, &AllocatorRequest { time: 0.0, robots, jobs, may_withhold }) {
+        match read(&line, &AllocatorRequest { why: String::new(), time: 0.0, robots, jobs, may_withhold }) {
             Ok(assignment) => format!("{:?}", assignment.jobs[0]),
             Err(nonsense) => nonsense.to_string(),
         }

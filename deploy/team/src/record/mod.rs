@@ -21,6 +21,7 @@ pub use chronicle::{Chronicle, ProcessRecord};
 pub use model::recorded;
 pub use modules::entry::{Module, ModuleCall, shortened};
 pub use modules::folder::module_calls;
+pub use modules::language::Cause;
 pub(crate) use modules::planning::PlanningLog;
 pub use pen::Pen;
 pub(crate) use pen::line_text;

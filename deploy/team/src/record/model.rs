@@ -3,12 +3,12 @@
 use lamma_lm::{LanguageModel, Overheard};
 use lamma_protocol::record::{Entry, Model};
 
-use super::modules::language::observer;
+use super::modules::language::{Cause, observer};
 use super::pen::Pen;
 
 /// Wraps the model. Each call's duration and tokens go to the event log, and its prompts and answers to `modules/`.
-pub fn recorded(model: Box<dyn LanguageModel>, pen: Pen) -> Box<dyn LanguageModel> {
-    let observer = observer(pen.folder().to_owned());
+pub fn recorded(model: Box<dyn LanguageModel>, pen: Pen, cause: Cause) -> Box<dyn LanguageModel> {
+    let observer = observer(pen.folder().to_owned(), cause);
     let overheard = Overheard::new(model, move |model, call| {
         let (before, after) = (call.before, model.usage());
         pen.write(

@@ -176,13 +176,20 @@ impl fmt::Display for ModelUsage {
     }
 }
 
-/// Wraps the model so that its account is written to the file after each call.
+/// Wraps the model so that its account is written to the file after each call. A restarted process adds to what is there.
 pub(crate) fn accounted(
     model: Box<dyn LanguageModel>,
     file: &Path,
     price: Option<Price>,
 ) -> Box<dyn LanguageModel> {
-    JointAccount::new(file, price).of(model)
+    let mut joint = JointAccount::new(file, price);
+    if let Ok(Stored { account, departures }) =
+        serde_json::from_slice(&std::fs::read(file).unwrap_or_default())
+    {
+        (joint.parts, joint.departures) =
+            (Arc::new(Mutex::new(vec![account])), Arc::new(Mutex::new(departures)));
+    }
+    joint.of(model)
 }
 
 /// One file for what several models do side by side.

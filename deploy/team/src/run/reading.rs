@@ -1,13 +1,15 @@
-//! What the reader of a run's instruction knows of the world.
+//! What the reader of a run's instruction knows of the world, and what its reading is judged by.
 
 use lamma_lm::read_back;
 use lamma_lm::world::{Meaning, Vocabulary};
 use lamma_pddl::ast::Init;
 use lamma_pddl::parse_condition;
-use lamma_world::World;
+use lamma_planning::mission::understand::{MissionSpec, ScoreGoal};
+use lamma_world::{World, parse_goal};
 
+use super::spec::RunSpec;
 use super::user_world::{vocabulary, words};
-use super::world::{Task, WorldSource};
+use super::world::{self, Task, WorldSource};
 use crate::error::Failure;
 
 /// The world's words with its robots' actions and its initial numbers, for an instruction that is read at time 0.
@@ -38,4 +40,16 @@ pub(crate) fn read_back_of_goal(source: &WorldSource) -> Option<String> {
         &with_start(words(&world).ok()?, &world),
         &facts,
     ))
+}
+
+impl RunSpec {
+    /// The PDDL goal that judges the run, however its instruction is read.
+    pub fn judging_goal(&self, world: &world::World) -> Result<Option<ScoreGoal>, Failure> {
+        let Some(goal) = &self.options.judged_by else { return Ok(None) };
+        let goal = match world {
+            world::World::Household(setup) => parse_goal(goal, &setup.domain, &setup.objects)?,
+            world::World::Team(task) => parse_goal(goal, &task.domain, &task.objects)?,
+        };
+        Ok(Some(MissionSpec::of_goal(&goal).goal))
+    }
 }

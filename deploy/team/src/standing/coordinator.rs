@@ -34,7 +34,8 @@ use crate::run::spec::{LmSpec, RunSpec};
 use crate::run::user_world::vocabulary;
 use crate::run::world::World;
 use crate::team::journals::Kept;
-use crate::team::machines::{Parts, coordinator_parts, language_model};
+use crate::team::machines::{Parts, coordinator_parts};
+use crate::team::reader::language_model;
 use crate::team::roster;
 
 /// Worker threads: one each for the auction, a check, a long plan and a rule, and one for a search that is slow to
@@ -126,7 +127,7 @@ fn models(spec: &RunSpec, folder: &Path, timeout: Duration) -> Result<Models, Fa
             model = account.of(model);
         }
         Ok(match &pen {
-            Some(pen) => recorded(model, pen.clone()),
+            Some(pen) => recorded(model, pen.clone(), crate::record::Cause::default()),
             None => model,
         })
     };

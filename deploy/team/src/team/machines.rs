@@ -4,29 +4,21 @@
 //! Each `…_parts` builds a machine and its workers from the spec; whether they then run as a process over
 //! shared memory or as a thread is the caller's affair.
 
-use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
 use lamma_domains::world::WorldSetup;
-use lamma_lm::{LanguageModel, Script, Setting};
-use lamma_machine::baselines::written::{NotWritten, WriteInput};
-use lamma_machine::household::decompose::{given, interpret_in_household, score_goal, write};
+use lamma_machine::household::decompose::{given, score_goal};
 use lamma_machine::household::team::{household_limits, team, travel};
-use lamma_machine::language::author::Author;
-use lamma_machine::language::interpreted::Interpreted;
-use lamma_machine::language::known::known_facts;
-use lamma_machine::language::world::interpret;
 use lamma_machine::machine::work::{Done, Work};
 use lamma_machine::machine::{Coordinator, CoordinatorConfig, Objective, separate_hidden_jobs};
-use lamma_pddl::ast::{Domain, GroundAtom, Metric};
+use lamma_pddl::ast::{Domain, Metric};
 use lamma_pddl::multi_agent::{Part, TeamTask};
 use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
 use lamma_planner::MakespanLimits;
-use lamma_planning::mission::instruction::Instruction;
 use lamma_planning::mission::method::Steps;
 use lamma_planning::mission::understand::{MissionSpec, ScoreGoal, Understood};
 use lamma_planning::mission::{Mission, Subjects};
@@ -43,21 +35,19 @@ use crate::error::Failure;
 use crate::fault::grammar::Fault;
 use crate::inject::arrivals::Arrivals;
 use crate::inject::clock::Clock;
-use crate::inject::model::broken_model;
 use crate::inject::noise;
 use crate::inject::sequencer::{self, Sequencer};
 use crate::own_methods::{allocator, with_own_planners};
-use crate::permissions::Permissions;
+use crate::record::PlanningLog;
 use crate::record::completion::LoggedTail;
-use crate::record::{PlanningLog, recorded};
 use crate::run::artefacts::write_mission;
 use crate::run::given_plan;
-use crate::run::model_usage::accounted;
-use crate::run::reading::{at_start, read_back_of_goal};
-use crate::run::spec::{Allocator, EXPANSIONS, LmSpec, RunSpec, domain_file};
+use crate::run::reading::read_back_of_goal;
+use crate::run::spec::{Allocator, EXPANSIONS, RunSpec, domain_file};
 use crate::run::world::{AgentFiles, Privacy, Task, World, WorldSource};
 use crate::team::journals::{Kept, is_standing};
 use crate::team::options::{with_wall_clock, world_options};
+use crate::team::reader::Reader;
 
 /// A machine and the workers that do its long work.
 pub struct Parts<M, Job, Done> {
@@ -270,13 +260,10 @@ fn briefing(
                 Task::Instruction { .. } | Task::OwnGoal(_) => None,
             };
             let score = household.score.as_ref().map(|entries| score_goal(setup, entries));
-            let judged_by =
-                spec.options.judged_by.as_ref().map(|goal| parse_goal(goal, &setup.domain, &setup.objects));
-            let judged_by = judged_by.transpose()?.map(|goal| MissionSpec::of_goal(&goal).goal);
             Ok(Briefing {
                 team: team(setup),
                 mission: Mission::Divide(given),
-                score: score.transpose().map_err(Failure::bad_input)?.or(judged_by),
+                score: score.transpose().map_err(Failure::bad_input)?.or(spec.judging_goal(&world)?),
                 metric: None,
                 household: Some(world.clone()),
             })
@@ -294,7 +281,7 @@ fn briefing(
                 return Ok(Briefing {
                     team: Team::of_world(task),
                     mission: Mission::Divide(given),
-                    score: None,
+                    score: spec.judging_goal(&world)?,
                     metric: task.metric.clone(),
                     household: None,
                 });
@@ -397,27 +384,21 @@ pub fn coordinator_parts(
         WorldSource::Factored(_) => machine,
         _ => machine.with_timing(spec.timing()?).with_constraints(spec.source.task_constraints()?),
     };
-    // A run without an instruction does not load a language model.
-    let reading = match spec.instruction() {
-        Some(instruction) => {
-            let mut reading =
-                Reading { instruction, spec: spec.clone(), folder: folder.to_path_buf(), model: None };
-            // A restarted coordinator may have read the instruction already, so it loads the model only when it needs
-            // it.
-            if kept.is_none_or(|kept| kept.records.is_empty()) {
-                reading.model()?;
-            }
-            Some(reading)
-        }
-        None => None,
-    };
-    let mut reader = Reader { reading, household, is_tidy: machine.tidies_after_instructions() };
+    let mut reader = Reader::new(spec, folder, household, machine.tidies_after_instructions());
+    // A restarted coordinator may have read the instruction already.
+    if kept.is_none_or(|kept| kept.records.is_empty()) {
+        reader.load()?;
+    }
+    let machine = machine.with_model_allocator(reader.allocator.take());
     // A standing team plans many times a second, and keeps only its readings.
     let mut log = PlanningLog::of(spec, folder).filter(|_| !is_standing(folder));
     let folder = folder.to_path_buf();
     let work = move |job: Work, cancel: &AtomicBool| {
         if let Some(log) = &mut log {
             log.before(&job);
+        }
+        if let Work::Ask(question) = &job {
+            reader.set_cause(question.cause());
         }
         let done = job.run(&mut reader, cancel);
         if let Some(log) = &mut log {
@@ -429,120 +410,6 @@ pub fn coordinator_parts(
         done
     };
     Ok(Parts { machine, workers: vec![Box::new(work)] })
-}
-
-/// The coordinator's access to the language model, for reading the instruction and for ordering or writing plans.
-struct Reader {
-    reading: Option<Reading>,
-    household: Option<Arc<World>>,
-    is_tidy: bool,
-}
-
-/// An instruction, and the language model that reads it once there is need.
-struct Reading {
-    instruction: Instruction,
-    spec: RunSpec,
-    folder: PathBuf,
-    model: Option<Box<dyn LanguageModel>>,
-}
-
-impl Reading {
-    fn in_world(
-        &mut self,
-        facts: &BTreeSet<GroundAtom>,
-        cancel: &AtomicBool,
-    ) -> Result<Interpreted, Failure> {
-        let world = self
-            .spec
-            .source
-            .user_world()?
-            .ok_or_else(|| Failure::bad_input("an instruction needs --world, --scene or --agent-type"))?;
-        let (model, instruction) = self.model()?;
-        Ok(interpret(model, &at_start(&world)?, &known_facts(facts), instruction, cancel))
-    }
-
-    fn model(&mut self) -> Result<(&mut dyn LanguageModel, &Instruction), Failure> {
-        let model = match self.model.take() {
-            Some(model) => model,
-            None => match broken_model(&self.spec, &self.folder)? {
-                Some(model) => self.prepared(model),
-                None => self.prepared(language_model(&self.spec.lm, self.spec.seed)?),
-            },
-        };
-        Ok((self.model.insert(model).as_mut(), &self.instruction))
-    }
-
-    fn prepared(&self, mut model: Box<dyn LanguageModel>) -> Box<dyn LanguageModel> {
-        if self.spec.options.withholds_domains {
-            model.adjust(Setting::WithoutDomains);
-        }
-        if let Some(temperature) = self.spec.options.lm_temperature {
-            model.adjust(Setting::Temperature(temperature));
-        }
-        // Only experiments have this option, and they score the answers that the model does give as they are.
-        if self.spec.options.falls_back {
-            model.adjust(Setting::WithoutSecondReader);
-        }
-        if self.spec.method.steps == Steps::WrittenForAdvice {
-            model.adjust(Setting::SmartLlm);
-        }
-        match self.spec.pen(&self.folder) {
-            Some(pen) => recorded(model, pen),
-            None => model,
-        }
-    }
-}
-
-/// The error if the model is asked in a run without an instruction.
-const NO_INSTRUCTION: &str = "this run has no instruction";
-
-impl Author for Reader {
-    fn interpret(
-        &mut self,
-        facts: BTreeSet<GroundAtom>,
-        why: Option<&str>,
-        cancel: &AtomicBool,
-    ) -> Interpreted {
-        let Some(reading) = &mut self.reading else {
-            return Understood::Failed(NO_INSTRUCTION.into()).into();
-        };
-        if let (Some(why), Ok((model, _))) = (why, reading.model()) {
-            model.object(why);
-        }
-        let interpreted = match self.household.as_deref() {
-            Some(World::Household(setup)) => reading.model().map(|(model, instruction)| {
-                interpret_in_household(model, setup, &facts, instruction, self.is_tidy, cancel)
-            }),
-            _ => reading.in_world(&facts, cancel),
-        };
-        interpreted.unwrap_or_else(|failure| Understood::Failed(failure.text).into())
-    }
-
-    fn order(
-        &mut self,
-        plans: &[String],
-        check: &dyn Fn(&[Vec<usize>]) -> Vec<String>,
-        cancel: &AtomicBool,
-    ) -> Result<Vec<Vec<usize>>, String> {
-        let reading = self.reading.as_mut().ok_or(NO_INSTRUCTION)?;
-        let (model, instruction) = reading.model().map_err(|failure| failure.text)?;
-        model.order(plans, check, instruction.deadline, cancel).map_err(|error| error.to_string())
-    }
-
-    fn write(
-        &mut self,
-        input: &WriteInput,
-        check: &dyn Fn(&Script) -> Vec<String>,
-        cancel: &AtomicBool,
-    ) -> Result<Script, NotWritten> {
-        match (&mut self.reading, self.household.as_deref()) {
-            (Some(reading), Some(World::Household(setup))) => match reading.model() {
-                Ok((model, instruction)) => write(model, setup, input, instruction, check, cancel),
-                Err(failure) => Err(NotWritten::Failed(failure.text)),
-            },
-            _ => Err(NotWritten::Failed(NO_INSTRUCTION.into())),
-        }
-    }
 }
 
 /// The limits of the search for a shorter plan. Without `--makespan-limit` they count work and not time, so that the
@@ -565,35 +432,4 @@ fn makespan_limits(spec: &RunSpec, household: bool) -> MakespanLimits {
             time: Some(Duration::from_millis(ms)),
         },
     }
-}
-
-/// The language model of the run. Its key, if it needs one, comes from the environment alone.
-pub fn language_model(lm: &LmSpec, seed: u64) -> Result<Box<dyn LanguageModel>, Failure> {
-    let defaults = lamma_lm::Options::default();
-    let mut options = lamma_lm::Options {
-        base_url: lm.url.clone(),
-        model: lm.model.clone(),
-        seed,
-        lexicon: lm.lexicon.clone(),
-        wording: lm.wording,
-        prompts: lm.prompts.clone(),
-        fallback: !lm.alone,
-        repairs: if lm.unchecked { 0 } else { defaults.repairs },
-        longest: lm.longest.unwrap_or(defaults.longest),
-        budget: lm.budget,
-        extra: lm.extra.clone(),
-        insecure: Permissions::current().insecure,
-        ..defaults
-    };
-    if lm.is_served() {
-        options.model = options.model_name().or_else(|| lm.listed_model.clone());
-    }
-    let mut model = lamma_lm::from_spec(&lm.spec, &options).map_err(Failure::bad_input)?;
-    if lm.longest.is_none() {
-        model.adjust(Setting::LongerAnswers);
-    }
-    Ok(match &lm.account {
-        Some(file) if lm.spec != "offline" => accounted(model, file, lm.price),
-        _ => model,
-    })
 }

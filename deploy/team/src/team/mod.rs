@@ -12,6 +12,7 @@ pub mod machines;
 pub mod meeting;
 pub(crate) mod options;
 pub mod processes;
+pub mod reader;
 #[cfg(feature = "zenoh")]
 pub mod remote;
 pub(crate) mod roster;

@@ -21,7 +21,7 @@ mod facts;
 pub(crate) mod goals;
 mod inventory;
 mod mission;
-mod numbers;
+pub(crate) mod numbers;
 mod object_facts;
 pub(crate) mod order_of_plans;
 pub(crate) mod parts;

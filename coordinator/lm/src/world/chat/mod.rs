@@ -19,7 +19,7 @@ mod jobs;
 mod map;
 mod modifiers;
 mod movement;
-mod objects;
+pub(super) mod objects;
 pub mod prompt;
 mod relevance;
 pub mod repairs;

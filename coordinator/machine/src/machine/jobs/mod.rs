@@ -4,11 +4,14 @@ mod duties;
 mod reasons;
 mod rows;
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use lamma_pddl::Formula;
 use lamma_planning::jobs::index::JobIndex;
 use lamma_planning::jobs::{JobId, Jobs, Reason, Scene, Wording};
+use lamma_planning::mission::Mission;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::StepIndex;
 use lamma_protocol::timing::Rounding;
@@ -69,8 +72,14 @@ impl Coordinator {
             hidden: self.hidden.0.keys().cloned().collect(),
         };
         let is_own_goal = self.has_preferences() || self.options.given_plan.is_some();
+        let mut rewards = Cow::Borrowed(&*self.constraints);
+        if is_own_goal && matches!(self.config.mission, Mission::Divide(None)) {
+            // An instruction selects its optional jobs.
+            let preference = |(name, formula): (_, Formula)| Formula::Preference(name, Box::new(formula));
+            rewards.to_mut().formulas = self.preferences().iter().cloned().map(preference).collect();
+        }
         let jobs = match self.score() {
-            Some(required) => Jobs::of(&scene, required, is_own_goal.then_some(&*self.constraints)),
+            Some(required) => Jobs::of(&scene, required, is_own_goal.then_some(&*rewards)),
             None => Jobs::default(),
         };
         let subgoals = mission.map_or(&[][..], |mission| &mission.subgoals);

@@ -127,7 +127,7 @@ impl Coordinator {
         self.lost_robots(self.mission.jobs.robots.get(&job).into_iter().flatten().copied())
     }
 
-    fn lost_robots(&self, members: impl Iterator<Item = usize>) -> Vec<Name> {
+    pub(super) fn lost_robots(&self, members: impl Iterator<Item = usize>) -> Vec<Name> {
         let is_lost = |&member: &usize| self.fleet.roster.lost_reason(AgentId(member as u16)).is_some();
         members.filter(is_lost).map(|member| self.config.team.members[member].name.clone()).collect()
     }

@@ -86,20 +86,26 @@ impl Coordinator {
 
     /// Notes the loads that have reached their places because their robots were lost there.
     pub(crate) fn note_dropped_loads(&mut self) {
-        let mut lost = Vec::from_iter(self.mission.jobs.robots.keys().copied());
-        lost.retain(|job| {
-            !self.mission.jobs.dropped.contains_key(job) && !self.lost_robots_of(*job).is_empty()
+        // The last plan need not have the job: a running step counts as done, until its robot is lost.
+        let gone = self.lost_robots(self.fleet.roster.lost().iter().map(|agent| agent.index()));
+        if gone.is_empty() {
+            return;
+        }
+        let mut steps = self.steps_by_job();
+        steps.retain(|job, steps| {
+            let is_gone = |step: &&ActionResult| gone.iter().any(|robot| *robot == step.robot.as_str());
+            !self.mission.jobs.dropped.contains_key(job) && steps.last().is_some_and(is_gone)
         });
+        let (index, jobs) = (self.job_index(), self.jobs());
+        let mut lost = Vec::from_iter(
+            steps.iter().filter(|(job, steps)| is_aboard(&jobs[**job], steps, &index)).map(|it| *it.0),
+        );
         let Some(state) =
             (!lost.is_empty()).then(|| self.fleet.view.world_state(&self.config.team)).flatten()
         else {
             return;
         };
-        let (index, steps, jobs) = (self.job_index(), self.steps_by_job(), self.jobs());
-        lost.retain(|&job| {
-            self.interpreter.holds(&state, &jobs[job].ground)
-                && steps.get(&job).is_some_and(|steps| is_aboard(&jobs[job], steps, &index))
-        });
+        lost.retain(|&job| self.interpreter.holds(&state, &jobs[job].ground));
         let now = self.fleet.view.time();
         self.mission.jobs.dropped.extend(lost.into_iter().map(|job| (job, now)));
     }

@@ -11,7 +11,7 @@ use lamma_planning::mission::Mission;
 use lamma_planning::mission::bans::{Ban, forbidden_steps};
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::MissionSpec;
-use lamma_planning::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
+use lamma_planning::plan::allocation::{Allocation, Cut, NoAllocation};
 use lamma_planning::plan::given::GIVEN;
 use lamma_planning::plan::left_out::refusal;
 use lamma_protocol::message::EventKind;
@@ -19,9 +19,9 @@ use lamma_protocol::record::Entry;
 
 use crate::baselines::combiner::combined_without_model;
 use crate::language::question::Question;
+use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
 use crate::machine::state::ConstraintOutcome;
-use crate::machine::{Coordinator, Recovery};
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
 const RESERVE: Duration = Duration::from_secs(1);
@@ -105,10 +105,7 @@ impl Coordinator {
         let follows_fault = !self.has_hidden_state() || !self.mission.faults.is_empty();
         if !self.fleet.policy.plans_by_itself || self.is_written() {
             Scope::Everything
-        } else if recovering
-            && follows_fault
-            && matches!(self.options.recovery, Recovery::None | Recovery::Retry)
-        {
+        } else if recovering && follows_fault && self.allocates_once() && !self.has_arrivals() {
             Scope::KeptOnly
         } else if self.may_miss_jobs() || self.plans_for_preferences() {
             Scope::BestEffort
@@ -160,6 +157,9 @@ impl Coordinator {
         }
         if planned.is_err() && self.is_busy() && !self.has_method_failed() {
             return self.wait_for_running_steps("no plan was found that can run alongside them");
+        }
+        if self.objects_to_model(&planned) {
+            return self.allocate();
         }
         let whole = planned.as_ref().is_ok_and(|planned| planned.left_out.is_empty());
         if !whole && self.scope() != Scope::KeptOnly && self.wait_for_absent() {
@@ -315,7 +315,7 @@ impl Coordinator {
     /// A sub-task whose robots the auction has chosen in spite of `--allocator lm`. There is nothing to choose in a team of
     /// one, or for a sub-task without steps.
     fn unadvised(&self, allocation: &Allocation) -> Option<String> {
-        if self.config.rule != AllocationRule::AsAdvised || self.config.team.members.len() == 1 {
+        if !self.follows_advice() || self.config.team.members.len() == 1 {
             return None;
         }
         let subgoals = &self.mission.understanding.as_ref()?.subgoals;
@@ -345,6 +345,7 @@ impl Coordinator {
         let kind = match self.scope() {
             _ if left_out.iter().any(|part| part.proved) => OutcomeKind::Infeasible,
             Scope::KeptOnly => OutcomeKind::GoalNotReached,
+            _ if self.has_arrivals() && self.drops_faulted_jobs() => OutcomeKind::GoalNotReached,
             Scope::Everything | Scope::BestEffort => OutcomeKind::GaveUp,
         };
         let mut told = BTreeSet::new();
@@ -400,7 +401,7 @@ impl Coordinator {
 
     /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
     pub(crate) fn may_reallocate(&self, mission: &MissionSpec, tries: u32) -> bool {
-        self.config.rule == AllocationRule::AsAdvised
+        self.follows_advice()
             && tries < self.config.method.refinements
             && mission.subgoals.iter().any(|subgoal| subgoal.advice != subgoal.meant_for)
     }

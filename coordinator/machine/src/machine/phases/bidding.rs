@@ -30,9 +30,8 @@ impl Coordinator {
             metric,
             channels: self.channels(),
             delays: self.allow_for_delays(),
-            allocator: self.allocator.clone(),
             has_own_planner: !self.options.own_methods.planners.is_empty(),
-            ..request
+            ..self.with_its_allocator(request)
         };
         // The old routes do not allow for a robot that has just become slow.
         if request.delays.values().any(|delay| delay.is_new) {
@@ -65,6 +64,11 @@ impl Coordinator {
             other => return self.put_phase(other),
         };
         self.mission.details.plan.cut_short |= bidding.stage_log.cut_short.is_set();
+        if self.follow_model() {
+            self.call(&mut bidding, Vec::new());
+            self.put_phase(Phase::Bidding(bidding));
+            return self.allocate();
+        }
         if let Some(why) = bidding.stage_log.method_failure.get() {
             self.deviate(DeviationCode::MethodFailed, why);
         }

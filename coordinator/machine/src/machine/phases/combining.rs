@@ -1,5 +1,6 @@
 //! `--combiner lm`: a language model says which of the robots' plans waits for which.
 
+use lamma_pddl::all;
 use lamma_planner::WorldState;
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::plan::allocation::Allocation;
@@ -19,7 +20,13 @@ impl Coordinator {
             merger.merge(&self.interpreter, index, package.member, package.fallback.as_ref()?, &goal).ok()?;
         }
         let (team, packages) = (self.config.team.clone(), allocation.packages.clone());
-        Some(Question::Combine(Box::new(Plans { team, merger, packages, goal: self.final_goal() })))
+        let mut goal = self.final_goal();
+        if self.has_arrivals() {
+            goal =
+                all(goal.conjuncts().into_iter().filter(|it| self.would_reach(&merger.state, it)).cloned());
+        }
+        let why = self.mission.first_plan.is_some().then(|| self.why());
+        Some(Question::Combine(Box::new(Plans { team, merger, packages, goal }), why))
     }
 
     pub(crate) fn combined(&mut self, combined: Result<Box<Combination>, String>) {

@@ -115,6 +115,9 @@ impl Coordinator {
         }
         self.mission.details.understood.read_back = read_back;
         for subgoal in &understanding.subgoals {
+            if self.is_hidden_job(&subgoal.goal) {
+                continue;
+            }
             let after = Vec::from_iter(subgoal.after.iter().map(|&s| understanding.subgoals[s].id.as_str()));
             let after =
                 if after.is_empty() { String::new() } else { format!(" (after {})", after.join(", ")) };
@@ -135,6 +138,8 @@ impl Coordinator {
         already.into_iter().for_each(|text| self.remark(text));
         self.write_understanding();
         self.add_final_places();
+        self.hide_jobs();
+        self.admit_arrivals();
     }
 
     /// The read-back of a goal that was given in PDDL.

@@ -13,6 +13,7 @@ use lamma_protocol::timing::Rounding;
 use lamma_protocol::{StepIndex, counted};
 
 use crate::machine::Coordinator;
+use crate::machine::causes::Causes;
 use crate::machine::phase::{Following, Phase};
 
 impl Coordinator {
@@ -98,6 +99,9 @@ impl Coordinator {
         self.event(EventKind::Note, format!("{steps}, makespan {makespan}{proved}"));
         self.book(plan.timeline.iter().map(|step| &step.act), Ledger::expect);
         self.mission.kept.clear();
+        self.mission.causes = Causes::default();
+        self.mission.asked.close();
+        self.note_allocated();
         self.mission.plan_epoch = self.fleet.epoch;
         if self.config.solve_only {
             let everything: Vec<StepIndex> = plan.steps.iter().map(|s| StepIndex(s.len() as u32)).collect();

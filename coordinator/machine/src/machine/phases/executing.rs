@@ -70,6 +70,7 @@ impl Coordinator {
         } else if broken && self.has_hidden_state() {
             self.replan_on_discovery("the team has observed something that affects the plan");
         } else if broken {
+            self.note_cause("the world changed");
             self.replan("the world has changed and the plan no longer works");
         } else if let Some(why) = held_up {
             self.let_pass(why);
@@ -96,13 +97,13 @@ impl Coordinator {
         if self.is_written() {
             let (own, earlier): (Vec<_>, Vec<_>) =
                 [first].into_iter().chain(others).partition(|it| it.epoch == self.fleet.epoch);
-            earlier.iter().for_each(|it| self.fault(self.refusal_text(it.agent, &it.refusal)));
+            earlier.iter().for_each(|it| self.report_refusal(it.agent, &it.refusal));
             if own.is_empty() {
                 return self.begin_epoch();
             }
             return self.skip(own.into_iter().map(|it| (it.agent, it.refusal)).collect());
         }
-        others.iter().for_each(|it| self.fault(self.refusal_text(it.agent, &it.refusal)));
+        others.iter().for_each(|it| self.report_refusal(it.agent, &it.refusal));
         self.step_refused(first.agent, first.refusal);
     }
 
@@ -111,12 +112,16 @@ impl Coordinator {
         format!("{}: {step} was refused: {}", self.name_of(agent), refusal.reason())
     }
 
+    fn report_refusal(&mut self, agent: AgentId, refusal: &Refusal) {
+        self.fault(self.refusal_text(agent, refusal));
+        self.note_refusal(refusal);
+    }
+
     pub(crate) fn step_refused(&mut self, agent: AgentId, refusal: Refusal) {
-        let text = self.refusal_text(agent, &refusal);
         if matches!(refusal.cause, Cause::Assumption | Cause::Unseen) {
-            return self.replan_on_discovery(&text);
+            return self.replan_on_discovery(&self.refusal_text(agent, &refusal));
         }
-        self.fault(text);
+        self.report_refusal(agent, &refusal);
         let is_expected = match refusal.cause {
             Cause::Failed => self.options.has_failure_rate || self.continuity().is_some(),
             // An overloaded team misses many deadlines. But a plan that is late from its start is at fault.
@@ -265,6 +270,7 @@ impl Coordinator {
             return self.finish_in_part();
         }
         self.fault("all steps are done, but the goal does not hold: the world changed during execution");
+        self.note_cause("the goal did not hold after the last step");
         self.replan("the goal has not been reached");
     }
 

@@ -129,6 +129,7 @@ impl Coordinator {
             return self.begin_epoch();
         }
         if !self.fleet.policy.plans_by_itself {
+            self.date_causes();
             return self.enter(Phase::Idle);
         }
 
@@ -136,6 +137,7 @@ impl Coordinator {
             return self.finish(OutcomeKind::GaveUp, Some(why));
         }
         self.admit_arrivals();
+        self.date_causes();
         self.reopen_jobs_of_returned_robots();
         self.mission.expects_return =
             self.is_return_due() && matches!(self.options.recovery, Recovery::Repair | Recovery::Replan);
@@ -152,6 +154,7 @@ impl Coordinator {
         if let Some(why) = self.reason_to_wait(has_stalled) {
             return self.wait_for_running_steps(why);
         }
+        self.drop_disturbed_script();
         if self.mission.written.is_some() {
             return self.carry_on_written();
         }

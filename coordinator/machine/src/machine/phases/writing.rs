@@ -1,5 +1,5 @@
 //! The coordinator's writing phase, for the baselines: a language model writes the plan, and the robots carry it out as
-//! written. A refused step is skipped, not repaired.
+//! written. A refused step is skipped. Only with `--recovery replan` is the model asked again.
 
 use lamma_lm::Allotted;
 use lamma_pddl::ast::Condition;
@@ -11,8 +11,11 @@ use lamma_protocol::message::Refusal;
 
 use crate::baselines::written::{NotWritten, WriteInput, Written, WrittenPlan};
 use crate::language::question::Question;
-use crate::machine::Coordinator;
 use crate::machine::phase::{Following, Phase};
+use crate::machine::{Coordinator, Recovery};
+
+/// How often a plan is written anew, plus once for each lost robot. A model may repeat its own mistake for ever.
+const MOST_REWRITES: usize = 5;
 
 impl Coordinator {
     /// Asks the model for the plan: of these sub-tasks, or of the instruction as it is.
@@ -27,6 +30,7 @@ impl Coordinator {
             check: understood.clone().filter(|_| self.config.method.checked),
             goal: scored.or(understood).unwrap_or(Condition::TRUE),
             parts,
+            why: self.mission.first_plan.is_some().then(|| self.why()),
         };
         let job = self.spawn(Question::Write(Box::new(input)));
         self.enter(Phase::Writing(job, allocation));
@@ -71,6 +75,24 @@ impl Coordinator {
     /// Whether the steps are the model's.
     pub(crate) fn is_written(&self) -> bool {
         self.config.method.steps != Steps::Planned
+    }
+
+    /// Whether the model writes a new plan after a fault.
+    pub(crate) fn rewrites_plans(&self) -> bool {
+        self.is_written() && self.options.recovery == Recovery::Replan
+    }
+
+    /// Drops the rest of the written plan, if something has happened that calls for a new one.
+    pub(crate) fn drop_disturbed_script(&mut self) {
+        let may_ask = (self.mission.rewrites as usize) < MOST_REWRITES + self.fleet.roster.lost().len();
+        if self.rewrites_plans()
+            && may_ask
+            && !self.mission.causes.is_empty()
+            && self.mission.written.take().is_some()
+        {
+            self.mission.rewrites += 1;
+            self.recovery(format!("asking the language model again: {}", self.why()));
+        }
     }
 
     /// The model has answered.
@@ -131,6 +153,7 @@ impl Coordinator {
             let name = self.name_of(agent);
             let step = self.config.team.describe(&refusal.act);
             self.fault(format!("{name}: {step} was refused and will be skipped: {}", refusal.reason()));
+            self.note_refusal(&refusal);
             if let Some(written) = &mut self.mission.written {
                 written.skip.insert(agent.index());
             }

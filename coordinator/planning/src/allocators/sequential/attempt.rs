@@ -108,7 +108,8 @@ impl<'a> Attempts<'a> {
     ) -> Result<bool, Failure> {
         let mut is_complete = true;
         for (&lot, left_out) in market.task.left_out.range(..self.lots.len()).rev() {
-            if report.passed_over().contains(&lot) {
+            let is_settled = self.dropped.get(&lot).is_some_and(|it| it.cause == Cause::NotReplanned);
+            if is_settled || report.passed_over().contains(&lot) {
                 continue;
             } else if market.withheld(lot).is_some() {
                 self.dropped.insert(lot, left_out.clone());

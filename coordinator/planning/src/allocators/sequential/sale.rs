@@ -380,6 +380,10 @@ impl Market<'_> {
                 return Ok(trial);
             }
         }
+        // The work that was awarded since its bid may keep the chosen robot from it.
+        if self.request.asks_model() && self.exchange.reopen(&own) {
+            return Box::pin(self.offer(index, lot)).await;
+        }
         // For MA-PDDL the joint search comes next, and proves what can be proved.
         let searched = !self.request.ma_pddl || self.request.scope == Scope::BestEffort;
         if searched && let Some(why) = self.prover().refute(&own) {

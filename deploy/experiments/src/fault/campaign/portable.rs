@@ -55,6 +55,9 @@ pub fn store(folder: &Path, name: &str, text: &str) -> Result<(), Failure> {
         *site = copy.display().to_string();
     }
     // `tasks` may also be the name of a built-in suite. Only real paths have been made absolute.
+    if let Some(file) = tasks.as_ref().map(Path::new).filter(|path| path.is_absolute() && path.is_file()) {
+        inputs.add_worlds_of(file, &Path::new(INPUTS).join(place(&file.to_string_lossy())))?;
+    }
     let paths = world.iter_mut().chain(codmap).chain(pddl).chain(tasks);
     for path in paths.filter(|path| Path::new(path).is_absolute()) {
         let (source, copy) = (PathBuf::from(&path), Path::new(INPUTS).join(place(path)));

@@ -105,13 +105,20 @@ pub fn localise(file: &mut StudyFile) -> Result<(Inputs, Vec<String>), Failure> 
                 .extend(left_out.iter().map(|rule| format!("the world does not express this rule: {rule}")));
             let copy =
                 add_task_file(&mut inputs, original.folder(), written, key == "world").map_err(wrong)?;
-            if key == "site" {
-                let tables = add_site_tables(&mut inputs, &source, &copy).map_err(wrong)?;
-                // As listed files, they count towards the fingerprint that tells whether the inputs have changed.
-                for table in tables {
-                    if !file.files.contains(&table) {
-                        file.files.push(table);
-                    }
+            let companions = match key.as_str() {
+                "site" => add_site_tables(&mut inputs, &source, &copy).map_err(wrong)?,
+                "tasks" => {
+                    let worlds = inputs.add_worlds_of(&source, &copy).map_err(wrong)?;
+                    let files =
+                        inputs.files().filter(|(file, _)| worlds.iter().any(|it| file.starts_with(it)));
+                    files.map(|(file, _)| file.display().to_string()).collect()
+                }
+                _ => Vec::new(),
+            };
+            // As listed files, they count towards the fingerprint that tells whether the inputs have changed.
+            for companion in companions {
+                if !file.files.contains(&companion) {
+                    file.files.push(companion);
                 }
             }
             *written = copy.display().to_string();

@@ -65,7 +65,7 @@ pub enum Source {
     /// A site file.
     Site(String),
     World(String),
-    /// A file of household tasks.
+    /// A task file.
     Tasks {
         file: String,
         only: Option<String>,

@@ -65,7 +65,7 @@ impl Subject {
         };
         // With both, the team gets the instruction, and all methods are judged by the goal.
         let is_instructed_scene = task.instruction.is_some() && matches!(task.source, Source::Scene { .. });
-        let judged_by = campaign.goal.take_if(|_| is_instructed_scene);
+        let judged_by = campaign.goal.take_if(|_| task.instruction.is_some());
         match task.source.clone() {
             Source::Example { .. } | Source::Map(_) | Source::Site(_) | Source::Generator { .. } => {
                 campaign.world = Some(self.folder.clone());
@@ -94,7 +94,7 @@ impl Subject {
                  [task], or use `tasks`",
             ));
         }
-        spec.options.judged_by = judged_by;
+        spec.options.judged_by = judged_by.or(spec.options.judged_by);
         Ok((task.first_robots.map_or(Ok(spec.clone()), |robots| with_first_robots(spec, robots))?, tasks.bus))
     }
 }

@@ -112,9 +112,7 @@ fn check_run(run: &RunOrder, resolve: Resolve) -> Result<(), Failure> {
             "the problem has no goal: specify an `instruction` or a `goal` under [task]",
         ));
     }
-    if let (Some(goal), World::Household(setup)) = (&spec.options.judged_by, &world) {
-        lamma_world::parse_goal(goal, &setup.domain, &setup.objects)?;
-    }
+    spec.judging_goal(&world)?;
     check(&spec, &world)?;
     spec.write(tempfile::tempdir().map_err(Failure::fault)?.path(), &world)
 }

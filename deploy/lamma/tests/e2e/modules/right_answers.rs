@@ -113,19 +113,17 @@ fn allocation(said: &str) -> Value {
 
 #[test]
 #[ignore = "long"]
-fn an_allocation_for_which_the_auction_finds_no_plan_goes_back() {
-    let folder = Folder::new("reallocated");
-    let solve = |said: &str, options: &[&str]| {
-        let args = [&[said, "--world", WAREHOUSE, "--allocator", "lm"], options].concat();
-        solve(&folder, &args, |_, said| allocation(said))
-    };
-    let confirmed = ["--confirm", "--reading", "1"];
-    for options in [&[][..], &confirmed] {
-        let (result, asked) = solve("Whisk tote 4 off to bay 3", options);
-        assert_eq!((&result["plan"]["actions"][0]["robot"], asked.len()), (&json!("r1"), 2), "{result}");
-    }
-    let (result, asked) = solve("Whisk the fickle tote 4 off to bay 3", &confirmed);
-    assert_eq!((&result["outcome"], asked.len()), (&json!("gave_up"), 3), "{result}");
+fn a_robot_without_a_bid_is_not_offered_and_an_answer_that_names_it_goes_back() {
+    let args = ["Whisk tote 4 off to bay 3", "--world", WAREHOUSE, "--allocator", "lm"];
+    let (result, asked) = solve(&Folder::new("reallocated"), &args, |question, said| match question {
+        "robots" if said.contains("choose exactly one of") => json!({"1": ["r1"]}),
+        "robots" => json!({"1": ["r2"]}),
+        _ => {
+            json!({"steps": [{"text": "a", "goal": [{"pddl": "(tote-at tote4 bay3)"}]}], "unused": ["bay3"]})
+        }
+    });
+    assert_eq!((&result["plan"]["actions"][0]["robot"], asked.len()), (&json!("r1"), 3), "{result}");
+    assert!(!last_said(&asked[1]).contains("r2 "), "{}", last_said(&asked[1]));
 }
 
 #[test]

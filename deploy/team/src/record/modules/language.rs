@@ -10,11 +10,25 @@ use lamma_lm::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
 use super::entry::{Module, ModuleCall};
 use super::folder::Folder;
 
+/// What has happened that a model is asked about now, if it is asked during a run.
+#[derive(Clone, Debug, Default)]
+pub struct Cause(Arc<Mutex<Option<String>>>);
+
+impl Cause {
+    pub(crate) fn set(&self, why: Option<&str>) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = why.map(String::from);
+    }
+
+    fn get(&self) -> Option<String> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
 /// Writes what a model is given and answers into the folder of the run in `run`.
-pub(in crate::record) fn observer(run: PathBuf) -> Observer {
+pub(in crate::record) fn observer(run: PathBuf, cause: Cause) -> Observer {
     let last_reading = Mutex::new(None);
     Arc::new(move |event: &Event<'_>| match event {
-        Event::Exchange(exchange) => write_exchange(&run, exchange),
+        Event::Exchange(exchange) => write_exchange(&run, exchange, cause.get()),
         Event::Reading(reading) => {
             // Under hidden state the built-in model reads an instruction once for each place where an item may be.
             let before =
@@ -37,7 +51,7 @@ fn module_of(prompt: &str) -> Module {
     }
 }
 
-fn write_exchange(run: &Path, exchange: &Exchange<'_>) {
+fn write_exchange(run: &Path, exchange: &Exchange<'_>, cause: Option<String>) {
     let (result, objections) = match exchange.verdict {
         Verdict::Accepted => ("accepted".to_owned(), String::new()),
         Verdict::SentBack(objections) => ("sent back".to_owned(), objections.join("\n")),
@@ -50,7 +64,8 @@ fn write_exchange(run: &Path, exchange: &Exchange<'_>) {
         Verdict::Failed(why) | Verdict::Overloaded(why) => (format!("failed: {why}"), String::new()),
     };
     let by = format!("the chat model {}", exchange.model);
-    let mut call = ModuleCall::new(module_of(exchange.prompt), by, result.as_str());
+    let cause = cause.map_or_default(|why| format!("; asked because {why}"));
+    let mut call = ModuleCall::new(module_of(exchange.prompt), by, format!("{result}{cause}"));
     for message in exchange.messages {
         let [role, content] = ["role", "content"].map(|key| message[key].as_str().unwrap_or_default());
         call = call.with(role, content);

@@ -24,7 +24,7 @@ pub struct RunOptions {
     /// When the goals arrive, as `--arrivals` takes it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub arrivals: Option<String>,
-    /// A PDDL goal by which a household's run is judged, however its instruction is read.
+    /// A PDDL goal by which a run is judged, however its instruction is read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub judged_by: Option<String>,
     /// The user has asked that the built-in model stand in for a chat model even in an experiment.
