@@ -8,7 +8,9 @@
 //! table, is the list of facts that those bits refer to, and is published separately. To *say* a message is
 //! to publish it.
 
+mod amendments;
 mod continuity;
+mod crews;
 pub(crate) mod edits;
 mod epochs;
 mod futile;
@@ -115,6 +117,8 @@ struct StepState {
     /// Sorted by robot.
     observed: Vec<(AgentId, Session, u64)>,
     disturbances: u64,
+    #[serde(default)]
+    literals_passed: u64,
     /// The final refusals of the last closed epoch.
     #[serde(default)]
     refused: Vec<(AgentId, Refusal)>,
@@ -263,7 +267,8 @@ impl Arbiter {
         let invalid = |error: InterpretError| ArbiterError(error.to_string());
         let interpreter = Interpreter::new(&config.domain, &config.objects).map_err(invalid)?;
         let declared = options.site.map(|site| Declared::new(site, &config, &options.timing));
-        let follows_wall = !options.executors.is_empty() && !options.timing.literals.is_empty();
+        let follows_wall = !options.executors.is_empty()
+            && (options.timing.is_amendable || !options.timing.literals.is_empty());
         let interpreter = interpreter.with_travel(config.travel.clone());
         let timed =
             TimedInterpreter::new(&config.domain, &config.objects, &options.timing).map_err(invalid)?;

@@ -72,10 +72,10 @@ impl Numbers {
         samples.map(|(time, values)| Entry::Numbers { time: time.units(), values }).collect()
     }
 
-    /// An object is gone. Its numbers count as changed if it is added again.
-    pub(crate) fn forget(&mut self, object: &Name) {
-        self.initial.retain(|term, _| !term.args.contains(object));
-        self.changed.retain(|term, _| !term.args.contains(object));
+    /// Objects are gone. The numbers of one count as changed if it is added again.
+    pub(crate) fn forget(&mut self, is_gone: impl Fn(&Name) -> bool) {
+        self.initial.retain(|term, _| !term.args.iter().any(&is_gone));
+        self.changed.retain(|term, _| !term.args.iter().any(&is_gone));
         self.count_bytes();
     }
 

@@ -9,8 +9,9 @@ use lamma_pddl::parse_ground_atom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, WorldState};
 use lamma_planner::timed::{Target, TimedAction, Use};
+use lamma_protocol::attempt::AttemptState;
 use lamma_protocol::message::Request;
-use lamma_protocol::status::Attempt;
+use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{Act, AgentId, Epoch, Stage, StepIndex};
 use serde::{Deserialize, Serialize};
@@ -59,6 +60,18 @@ pub(crate) struct Begun {
     /// Present for a durative action in a run with outages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stretch: Option<Stretch>,
+    /// If it occupies several robots: those with executors, for as long as it has an attempt.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub crew: Vec<Member>,
+}
+
+/// A robot whose executor takes part in a crew's attempt.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Member {
+    pub agent: AgentId,
+    /// `None` until it has answered the call.
+    pub session: Option<Session>,
+    pub state: AttemptState,
 }
 
 /// What decides the end of a step that outages may lengthen.
@@ -78,6 +91,11 @@ impl Begun {
     /// Identifies the step in the whole run.
     pub fn id(&self) -> (AgentId, Epoch, StepIndex) {
         (self.agent, self.request.epoch, self.request.step)
+    }
+
+    /// Whether some member of its crew has yet to answer, so that none has started.
+    pub(crate) fn is_gathering(&self) -> bool {
+        self.crew.iter().any(|member| member.session.is_none())
     }
 
     /// The time for which it is suspended does not count.

@@ -58,6 +58,8 @@ pub(crate) struct OpenSteps {
     by_attempt: Lookup<Option<Name>>,
     /// By the facts and numbers that an abort would take back.
     by_undo: Lookup<Name>,
+    /// The steps that have had a crew to tell.
+    with_crews: BTreeSet<StepKey>,
     /// The steps that were put on the clock of a temporal plan. Some may have left it since.
     clocked: BTreeSet<StepKey>,
     /// The same by their ends.
@@ -74,6 +76,7 @@ impl OpenSteps {
         self.next.0 += 1;
         self.list_action(key, &open, true);
         self.list_state(key, &open.begun, true);
+        self.with_crews.extend((!open.begun.crew.is_empty()).then_some(key));
         self.steps.insert(key, Box::new(open));
     }
 
@@ -81,6 +84,7 @@ impl OpenSteps {
         let open = self.steps.remove(&key).expect("the step is open");
         self.list_action(key, &open, false);
         self.exposed.remove(&key);
+        self.with_crews.remove(&key);
         self.list_state(key, &open.begun, false);
         *open
     }
@@ -192,6 +196,10 @@ impl OpenSteps {
             affected.extend(users);
         }
         affected
+    }
+
+    pub(crate) fn with_crews(&self) -> impl Iterator<Item = StepKey> {
+        self.with_crews.iter().copied()
     }
 
     pub(crate) fn with_attempt(&self, id: &str) -> Option<StepKey> {

@@ -257,7 +257,7 @@ impl<'a> TimedPlan<'a> {
         let moved_wait = |awaited: Awaited| match awaited {
             Awaited::Begin(gate) => moved(gate).map(Awaited::Begin),
             Awaited::End(gate) => moved(gate).map(Awaited::End),
-            Awaited::Literal(_) | Awaited::Earlier(_) => Some(awaited),
+            Awaited::Literal(_) | Awaited::LiteralsUntil(_) | Awaited::Earlier(_) => Some(awaited),
         };
 
         let (mut committed, mut limits) = (Vec::new(), Vec::new());

@@ -1,14 +1,17 @@
 //! What clients ask a standing team, and its answers. The serde forms are those of the control socket.
 
+use std::collections::BTreeMap;
+
 use lamma_pddl::parse_condition;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 pub use super::alarm::{Alarm, AlarmCause};
 use super::metrics::Metrics;
 use super::overload::Overload;
 pub use super::stay::Stay;
-use lamma_planning::mission::result::{OutcomeKind, Reading, TidyResult};
+use lamma_planning::mission::result::{JobResult, OutcomeKind, Reading, TidyResult};
 
 /// A client's request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -16,11 +19,15 @@ use lamma_planning::mission::result::{OutcomeKind, Reading, TidyResult};
 pub enum Request {
     /// Hands in a mission. The same id and text again return that mission; another text under its id is refused.
     Submit(Submission),
+    /// Hands in jobs and shifts as rows of the team's site file. All rows apply, or none.
+    SubmitJobs(JobRows),
     /// Lists missions and robots.
     Status {
         /// Only this mission.
         id: Option<String>,
     },
+    /// Lists the jobs of the open missions and of the last finished ones.
+    Jobs,
     /// Returns a mission. The control socket holds the answer back for a while if the mission has no outcome yet.
     Wait {
         /// The mission.
@@ -113,6 +120,58 @@ pub enum Request {
     #[serde(rename = "resume", skip_deserializing)]
     #[schemars(skip)]
     ResumeRobots(Resume),
+}
+
+/// Rows of a site file. A time counts from the request, or is a timestamp with an offset.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct JobRows {
+    /// The keys of each job under its name, such as {"wash panel9": {"at": "row2", "deadline": "20 min"}}. The keys are
+    /// at, takes, after, wait, earliest, deadline, due, priority, reward, by, from, to and weight. A string is
+    /// that table as CSV. Without `jobs` and `robots`, the jobs of the site file are handed in.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("type" = ["object", "string"]))]
+    pub jobs: Option<Value>,
+    /// The next shift of each robot under its name, such as {"tech2": {"shift": [0, "8 h"]}}.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("type" = ["object", "string"]))]
+    pub robots: Option<Value>,
+    /// Repeat the jobs and shifts that have ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub again: bool,
+    /// Chosen by the client, which makes a repeated request with `again` harmless.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// For messages: the file and the line of each row, by its name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(skip)]
+    pub origins: BTreeMap<String, (String, usize)>,
+}
+
+/// What has become of rows. A job's name is also the id of its mission.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Receipt {
+    /// The jobs that are new, or are done again.
+    pub added: Vec<String>,
+    /// The open jobs whose keys have changed.
+    pub changed: Vec<String>,
+    /// The open jobs whose rows say nothing new.
+    pub unchanged: Vec<String>,
+    /// The jobs that have ended, and are not repeated.
+    pub finished: Vec<String>,
+    /// The robots that have a new shift.
+    pub shifts: Vec<String>,
+}
+
+/// The row from which a mission comes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct JobRow {
+    /// The job's name and keys, as they were last accepted.
+    #[serde(flatten)]
+    pub row: Map<String, Value>,
+    /// Counts the team's accepted requests, up to the one that has opened the job.
+    pub opened: u64,
+    /// The id of that request.
+    pub request: String,
 }
 
 /// Whom a pause is for, and whether it holds running steps.
@@ -345,6 +404,12 @@ pub struct MissionStatus {
     /// What was put back and what was left when it ended, if it tidies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tidy: Option<TidyResult>,
+    /// Once it has ended: its rows in the table of jobs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<JobResult>,
+    /// If it is a job that was handed in as a row.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub row: Option<JobRow>,
 }
 
 /// In a status, the key `tidy` has the result and not the wish.
@@ -443,6 +508,12 @@ pub struct Answer {
     /// For `status` and the requests about rules: all rules, oldest first.
     #[serde(default)]
     pub rules: Vec<RuleStatus>,
+    /// For `jobs`: those of the finished missions in the order of their ends, and then the others.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub jobs: Option<Vec<JobResult>>,
+    /// For `submit_jobs`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub receipt: Option<Receipt>,
     /// For `events`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub events: Vec<Event>,
@@ -491,6 +562,9 @@ pub enum EventKind {
         /// If it is a series that has ended: the turns that were done.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         turns: Option<u64>,
+        /// Whether it is done after its deadline.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        late: bool,
     },
     /// The team was paused or resumed.
     Team {

@@ -14,7 +14,7 @@ use lamma_rolling::Outage;
 
 use super::Rules;
 use super::epochs::Epochs;
-use super::missions::Missions;
+use super::missions::{Mission, Missions};
 use super::progress::Progress;
 use super::robots::Robots;
 use super::unavailable::{Closures, Sources, Streaks, Unavailable};
@@ -89,8 +89,23 @@ impl Context {
     pub(crate) fn time_unit_ms(&self) -> Option<f64> {
         match self.settings.time_unit {
             Some(unit) => Some(unit.as_secs_f64() * 1e3),
+            None if self.core.has_common_clock() => Some(self.core.site_unit_ms()),
             None if !self.core.view().status().has_executors => Some(self.core.durations().step_ms as f64),
             None => self.core.tempo().usual().map(|usual| usual.unit_us / 1e3),
+        }
+    }
+
+    /// The time since a mission's submission. Where the clock is logical, that is converted with the world's unit of time.
+    pub(crate) fn age_ms(&self, mission: &Mission) -> f64 {
+        match mission
+            .jobs
+            .0
+            .first()
+            .and_then(|row| row.result.arrived)
+            .filter(|_| self.core.has_common_clock())
+        {
+            Some(arrived) => (self.core.site_time() - arrived) * self.core.site_unit_ms(),
+            None => mission.age_ms(self.now()),
         }
     }
 

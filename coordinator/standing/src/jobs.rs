@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_machine::machine::work::{Done, Work};
 use lamma_protocol::JobId;
+use lamma_protocol::message::Amendment;
 
 use super::api::{Request, Ticket};
 use super::robots::range::RangeCheck;
@@ -15,6 +16,7 @@ pub(super) const RULE_READING: JobId = JobId(RECONSIDERING.0 + 1);
 /// Ids count up from each `FIRST_` constant. An *enquiry* is the dispatcher's call for bids.
 pub(super) const FIRST_READING: JobId = JobId(RECONSIDERING.0 + 2);
 pub(super) const FIRST_ENQUIRY: JobId = JobId(1 << 62);
+pub(super) const FIRST_ROUND_SEARCH: JobId = JobId(3 << 61);
 pub(super) const CHECK: JobId = JobId(1 << 63);
 pub(super) const FIRST_SEARCH: JobId = JobId(CHECK.0 + 1);
 
@@ -41,6 +43,8 @@ pub enum StandingDone {
     Checked(Option<String>),
     /// A client's request.
     Request(Ticket, Request),
+    /// What a client's rows stand for. See [`Standing::desk`](crate::Standing::desk).
+    Amendment(Ticket, Box<Amendment>),
 }
 
 /// A bounded search about one robot.

@@ -25,6 +25,7 @@ mod chores;
 mod clients;
 mod commands;
 mod context;
+mod desk;
 mod dispatching;
 mod epochs;
 mod jobs;
@@ -59,28 +60,30 @@ use lamma_protocol::record::{ApiObject, Entry};
 use lamma_protocol::{AgentId, Input, JobId, Machine, Output, Tick};
 
 pub use api::{
-    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, MissionStatus, Notice, Objective, Pause,
-    Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Stay, Submission,
-    Ticket,
+    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, JobRow, JobRows, MissionStatus, Notice,
+    Objective, Pause, Receipt, Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText,
+    State, Stay, Submission, Ticket,
 };
 pub use chores::{IDLE_ROBOT, IdleRule};
 use chores::{IdleRobots, Tidying};
 use clients::Clients;
-use commands::Commands;
 use context::Context;
+pub use desk::Desk;
 use dispatching::Dispatching;
 use epochs::Cause;
 pub use jobs::is_long_plan;
 pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journal;
 pub use journal::{open_missions, standstill_record};
+pub use lifecycle::booked::ended_undone;
 use lifecycle::circumstances::Circumstances;
 pub use lifecycle::goals::SPOKEN_UNIT;
+use lifecycle::left_out::has_new_chances;
 use lifecycle::renewal::Renewals;
 use lifecycle::stays::Stays;
 use lifecycle::tidying::has_restoring_steps_left;
 use lifecycle::waiting::Explanations;
-use lifecycle::{endings, loads, outages, series, steps, workers};
+use lifecycle::{booked, endings, loads, outages, series, steps, workers};
 pub use metrics::{Metrics, Shares, Times};
 pub use missions::MAX_FINISHED;
 use missions::{Mission, Missions};
@@ -101,6 +104,8 @@ pub struct Rules {
     pub idle: Option<IdleRule>,
     /// For each robot that waits at a place when it has no work: the fact that it is there.
     pub final_places: BTreeMap<Name, Condition>,
+    /// Whether the jobs have windows, shifts, order, tools, crews or rewards, so that all missions are planned as in a run.
+    pub is_project: bool,
     /// Whether the language model is asked for another reading of a blocked mission.
     pub reconsiders: bool,
     /// Whether a reading may take so long that PDDL goals shall not wait for it.
@@ -167,6 +172,9 @@ impl Standing {
     pub fn with_rules(mut self, rules: Rules) -> Standing {
         self.cx.core.set_drain_factor(rules.drain_factor);
         self.cx.core.set_time_unit(rules.time_unit);
+        if rules.is_project {
+            self.cx.core.plan_projects();
+        }
         self.cx.settings = rules;
         self
     }
@@ -244,6 +252,13 @@ impl Standing {
         let Standing { cx, missions, outbox, clients, planning, dispatching, .. } = self;
         match done {
             StandingDone::Core(done) => match done {
+                Done::Alone(planned) if !is_long_plan(job) => {
+                    if planning.rounds.searched_ahead(&cx.core, job, &planned)
+                        && cx.core.activity() == Activity::Executing
+                    {
+                        cx.epochs.request(&mut cx.core, Cause::Admission);
+                    }
+                }
                 Done::Alone(planned) => planning.searched(cx, missions, dispatching, job, planned),
                 Done::Examined(finding) => {
                     planning.checks.mission_checked(cx, missions, dispatching.plan(), finding)
@@ -258,6 +273,9 @@ impl Standing {
             StandingDone::Checked(stranded) => planning.checks.range_checked(&mut cx.robots, stranded),
             StandingDone::Request(ticket, request) => {
                 clients.request(cx, missions, outbox, dispatching, ticket, request)
+            }
+            StandingDone::Amendment(ticket, amendment) => {
+                clients.amend(&mut cx.core, &mut cx.epochs, ticket, amendment)
             }
         }
     }
@@ -286,9 +304,13 @@ impl Standing {
         let Standing { cx, missions, outbox, .. } = self;
         self.journal.write(cx, missions, outbox, &mut self.clients.dialogue.conversation);
         if has_had_turn {
-            let Clients { meter, restrictions, .. } = &mut self.clients;
-            for entry in meter.measure(cx, missions).into_iter().chain(restrictions.next_entry(cx, missions))
-            {
+            let Clients { meter, restrictions, open_jobs, .. } = &mut self.clients;
+            let entries = [
+                meter.measure(cx, missions),
+                restrictions.next_entry(cx, missions),
+                open_jobs.next_entry(cx, missions),
+            ];
+            for entry in entries.into_iter().flatten() {
                 cx.core.write(entry);
             }
         }
@@ -330,6 +352,7 @@ impl Standing {
         {
             cx.progress.version = version;
         }
+        planning.rounds.block_left_out(cx, missions, false);
     }
 
     fn follow_circumstances(&mut self) {
@@ -356,6 +379,7 @@ impl Standing {
 
     fn hand_out_steps(&mut self) {
         let Standing { cx, missions, .. } = self;
+        booked::end_lapsed_jobs(cx, missions).carry_out(&mut cx.core, &mut cx.epochs);
         match cx.core.activity() {
             Activity::Idle if cx.core.view().is_readable() => {
                 self.dispatching.leave_refused_to_planners(&cx.core, &cx.progress, missions);
@@ -363,11 +387,12 @@ impl Standing {
                 self.open_plan();
             }
             Activity::Planning => self.planning.rounds.enforce_budget(cx, missions),
-            Activity::Executing => self.planning.rounds.reconsider(cx, missions),
+            Activity::Executing => self.planning.rounds.reconsider(cx, missions, &mut self.outbox),
             _ => {}
         }
         let Standing { cx, missions, outbox, .. } = self;
-        endings::wind_up(cx, missions, Commands::default()).carry_out(&mut cx.core, &mut cx.epochs);
+        let lapsed = booked::end_lapsed_jobs(cx, missions);
+        endings::wind_up(cx, missions, lapsed).carry_out(&mut cx.core, &mut cx.epochs);
         if cx.core.activity() == Activity::Dispatching {
             self.dispatching.dispatch(cx, missions, outbox);
         }
@@ -390,11 +415,17 @@ impl Standing {
         if !planning.rounds.is_offering_again(missions) && dispatching.is_wanted(&cx.core, missions) {
             planning.rounds = Default::default();
             dispatching.begin(cx, missions, outbox);
-        } else if missions.open().any(Mission::is_active) {
+        } else if missions.open().any(Mission::is_active) || has_new_chances(&cx.core, missions) {
             dispatching.stop(&mut cx.progress, missions, outbox);
             cx.robots.chargers.leave_to_rounds();
-            planning.rounds.open(cx, missions);
+            planning.rounds.open(cx, missions, outbox);
             self.follow_steps();
+        }
+        let cx = &mut self.cx;
+        if cx.core.activity() == Activity::Idle && cx.core.is_busy() {
+            cx.epochs.spend(&cx.core);
+            cx.progress.lineup = Default::default();
+            cx.core.finish_running_steps();
         }
     }
 }

@@ -15,6 +15,9 @@ pub struct Metrics {
     /// Missions that were done in it without a step, since their goals held already. No other figure has them.
     #[serde(default)]
     pub done_without_steps: usize,
+    /// Those of the missions that were done after their deadlines.
+    #[serde(default)]
+    pub late: usize,
     /// Missions that failed in it.
     pub failed: usize,
     /// The rate of those that were done.

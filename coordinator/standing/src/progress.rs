@@ -49,6 +49,8 @@ pub(super) struct Progress {
     pub agendas: BTreeMap<usize, Vec<Key>>,
     /// The version of the world state that was looked at last.
     pub version: Option<u64>,
+    /// The time from which the steps of a round's plan count, as the table of jobs has it.
+    pub began: f64,
     /// The missions of the last round.
     pub lineup: Lineup,
     /// The epoch that the journal ends in. The steps that are found done in its plan were counted before the restart.
@@ -77,8 +79,8 @@ impl Progress {
     }
 
     /// Follows the plan of a round.
-    pub(crate) fn begin_round(&mut self, epoch: Epoch, steps: Vec<Vec<PlannedStep>>) {
-        self.epoch = epoch;
+    pub(crate) fn begin_round(&mut self, epoch: Epoch, steps: Vec<Vec<PlannedStep>>, began: f64) {
+        (self.epoch, self.began) = (epoch, began);
         self.done = vec![None; steps.len()];
         self.granted.clear();
         for (member, own) in steps.iter().enumerate() {
@@ -244,6 +246,7 @@ mod tests {
         progress.begin_round(
             Epoch(3),
             vec![vec![step(7, 0.0, false), step(8, 2.0, false)], vec![step(7, 0.0, true)]],
+            0.0,
         );
         assert_eq!([R1, R2].map(|agent| progress.serves(agent, 7)), [true, false]);
         assert_eq!((progress.new_grants.len(), progress.time_left(8)), (2, 4.0));

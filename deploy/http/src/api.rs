@@ -47,6 +47,7 @@ struct Api {
     feed: Arc<Feed>,
     status: Listing,
     missions: Listing,
+    jobs: Listing,
     stop: CancellationToken,
 }
 
@@ -97,6 +98,7 @@ impl Api {
             link,
             status: Listing::default(),
             missions: Listing::default(),
+            jobs: Listing::default(),
             stop,
         })
     }
@@ -154,6 +156,7 @@ impl Api {
         match view {
             View::Status => self.status.get(body).await.map(json_response),
             View::Missions => self.missions.get(body).await.map(json_response),
+            View::Jobs => self.jobs.get(body).await.map(json_response),
             View::Nothing => body.await.map(|_| StatusCode::NO_CONTENT.into_response()),
             View::Accepted => body.await.map(|_| StatusCode::ACCEPTED.into_response()),
             _ => body.await.map(json_response),
@@ -165,6 +168,8 @@ fn body_of(view: View, request: &Request, answer: Answer) -> Result<Bytes, Refus
     let body = match (view, request) {
         (View::Mission, _) => answer.missions.last().map(encode),
         (View::Missions, _) => Some(encode(&json!({"missions": answer.missions}))),
+        (View::Receipt, _) => answer.receipt.as_ref().map(encode),
+        (View::Jobs, _) => Some(encode(&json!({"jobs": answer.jobs}))),
         (View::Status, _) => Some(encode(&answer)),
         (View::Robot, _) => answer.robots.last().map(encode),
         (View::Rule, Request::AddRule { id, .. }) => {

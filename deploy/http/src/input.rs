@@ -8,7 +8,7 @@ use lamma_team::standing::{Rejection, Request, request_of};
 use serde_json::{Map, Value};
 use tokio::time::timeout;
 
-use crate::limits::{MAX_BODY_BYTES, READ_TIMEOUT};
+use crate::limits::{MAX_BODY_BYTES, MAX_ROWS_BYTES, READ_TIMEOUT};
 use crate::refusal::{Kind, Refusal};
 use crate::routes::{Route, View};
 
@@ -18,9 +18,10 @@ pub const LAST_EVENT_ID: &str = "Last-Event-ID";
 
 pub async fn request(route: &Route, mut parts: Parts, body: Body) -> Result<Request, Refusal> {
     let query = parts.uri.query().unwrap_or_default();
+    let limit = if route.view == View::Receipt { MAX_ROWS_BYTES } else { MAX_BODY_BYTES };
     let mut fields = match query {
         _ if route.only_reads() => query_fields(query)?,
-        "" => body_fields(&read(body).await?)?,
+        "" => body_fields(&read(body, limit).await?)?,
         _ => {
             return Err(Kind::Malformed.because(
                 "this route does not accept query parameters: send them as JSON in the request \
@@ -75,16 +76,14 @@ fn body_fields(body: &[u8]) -> Result<Fields, Refusal> {
     }
 }
 
-async fn read(body: Body) -> Result<Vec<u8>, Refusal> {
+async fn read(body: Body, limit: usize) -> Result<Vec<u8>, Refusal> {
     let whole = async {
         let (mut chunks, mut bytes) = (body.into_data_stream(), Vec::new());
         while let Some(chunk) = chunks.next().await {
             let chunk = chunk
                 .map_err(|error| Kind::Malformed.because(format!("cannot read the request body: {error}")))?;
-            if bytes.len() + chunk.len() > MAX_BODY_BYTES {
-                return Err(
-                    Kind::TooLarge.because(format!("the body must be at most {MAX_BODY_BYTES} bytes long"))
-                );
+            if bytes.len() + chunk.len() > limit {
+                return Err(Kind::TooLarge.because(format!("the body must be at most {limit} bytes long")));
             }
             bytes.extend_from_slice(&chunk);
         }

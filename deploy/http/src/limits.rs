@@ -12,6 +12,8 @@ pub const REQUESTS_PER_SECOND: u32 = 1_000;
 pub const MAX_HEAD_BYTES: usize = 16 << 10;
 /// A body may be as long as a line of the control socket.
 pub const MAX_BODY_BYTES: usize = lamma_team::standing::MAX_LINE;
+/// The same for rows of jobs.
+pub const MAX_ROWS_BYTES: usize = lamma_team::standing::MAX_ROWS_LINE;
 /// For each of the TLS handshake, the head and the body. It also ends a connection that is idle.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// A client that takes none of its answer for so long is disconnected.

@@ -1,13 +1,15 @@
 //! The OpenAPI document of a standing team's HTTP interface, served as `/openapi.json`. It is generated from the routes
 //! and from the types of the requests and answers.
 
-use lamma_team::standing::{Answer, Arguments, Event, MissionStatus, RobotStatus, RuleStatus};
+use lamma_team::standing::{
+    Answer, Arguments, Event, JobResult, MissionStatus, Receipt, RobotStatus, RuleStatus,
+};
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 
 use crate::input::LAST_EVENT_ID;
-use crate::limits::{MAX_BODY_BYTES, MAX_CONNECTIONS, MAX_STREAMS, REQUESTS_PER_SECOND};
+use crate::limits::{MAX_BODY_BYTES, MAX_CONNECTIONS, MAX_ROWS_BYTES, MAX_STREAMS, REQUESTS_PER_SECOND};
 use crate::refusal::{Kind, Refusal};
 use crate::routes::{Route, View};
 
@@ -20,7 +22,7 @@ pub fn document(routes: &[Route]) -> Value {
     }
     let description = format!(
         "Missions, robots, rules and events of a standing team. A request body is limited to \
-         {MAX_BODY_BYTES} bytes. Each token may send {REQUESTS_PER_SECOND} requests per second and have \
+         {MAX_BODY_BYTES} bytes, and to {MAX_ROWS_BYTES} for rows of jobs. Each token may send {REQUESTS_PER_SECOND} requests per second and have \
          {MAX_STREAMS} streams open. Up to {MAX_CONNECTIONS} connections are served at once. Later versions \
          may add keys, states and event types to the responses."
     );
@@ -110,6 +112,8 @@ fn success(view: View, types: &mut SchemaGenerator) -> (&'static str, Value) {
     let answer = match view {
         View::Mission => response("The mission.", types.subschema_for::<MissionStatus>()),
         View::Missions => response("The missions.", list("missions", types.subschema_for::<MissionStatus>())),
+        View::Receipt => response("What has become of the rows.", types.subschema_for::<Receipt>()),
+        View::Jobs => response("The jobs.", list("jobs", types.subschema_for::<JobResult>())),
         View::Status => response("The team's status.", types.subschema_for::<Answer>()),
         View::Robot => response("The robot.", types.subschema_for::<RobotStatus>()),
         View::Rule => response("The rule, as it was interpreted.", types.subschema_for::<RuleStatus>()),

@@ -10,6 +10,8 @@ use serde_json::Value;
 pub enum View {
     Mission,
     Missions,
+    Receipt,
+    Jobs,
     Status,
     Robot,
     Rule,
@@ -46,7 +48,7 @@ impl Route {
 type Row = (&'static str, Method, &'static str, &'static str, View, &'static str);
 
 #[rustfmt::skip]
-const TABLE: [Row; 21] = [
+const TABLE: [Row; 23] = [
     ("submit", Method::POST, "/v1/missions", "submit", View::Mission,
         "Submit a mission. It is stored on disk before this call returns, and resubmitting the same id and \
          text returns the same mission"),
@@ -60,6 +62,11 @@ const TABLE: [Row; 21] = [
         "Cancel a mission. This is not an emergency stop"),
     ("answer", Method::POST, "/v1/missions/{id}/answer", "answer", View::Mission,
         "Answer a question about a mission. The mission continues under the same id"),
+    ("submit_jobs", Method::POST, "/v1/jobs", "submit_jobs", View::Receipt,
+        "Hand in jobs and shifts as rows of the team's site file. All rows apply, or none, and sending them again \
+         changes nothing"),
+    ("jobs", Method::GET, "/v1/jobs", "jobs", View::Jobs,
+        "List the jobs of the open and recently finished missions"),
     ("status", Method::GET, "/v1/status", "status", View::Status,
         "List missions, robots, rules and metrics"),
     ("stream_events", Method::GET, "/v1/events", "events", View::Stream,

@@ -7,7 +7,10 @@ use std::time::{Duration, Instant};
 
 use lamma_planning::mission::result::Reading;
 use lamma_team::error::Failure;
-use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State, Stay, fresh_id, request_of};
+use lamma_team::job_totals::JobTotals;
+use lamma_team::standing::{
+    Answer, JobResult, JobState, MissionStatus, Request, RobotState, State, Stay, fresh_id, request_of,
+};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -50,6 +53,14 @@ pub fn request(kind: &str, subject: &Subject, call: &Call<'_>) -> Result<Value, 
     let mut answer = client.call(&request)?;
     if request == (Request::Status { id: None }) {
         return Ok(overview(&answer));
+    }
+    if let Some(receipt) = answer.receipt {
+        let mut receipt = json!(receipt);
+        receipt["next"] = json!("Call `jobs` to follow them. A job's name here is the id of its mission.");
+        return Ok(receipt);
+    }
+    if let Some(jobs) = answer.jobs {
+        return Ok(table(jobs));
     }
     if matches!(kind, "pause" | "resume") {
         return Ok(overview(&client.call(&Request::Status { id: None })?));
@@ -96,6 +107,14 @@ fn in_full(mission: &MissionStatus) -> Value {
         _ => Some("Call `status` with this id and `wait_ms` to wait for its outcome."),
     });
     answer
+}
+
+/// What needs attention comes first, then the open jobs, and then the others from the newest, since the list is cut.
+fn table(mut jobs: Vec<JobResult>) -> Value {
+    let totals = JobTotals::of(&jobs).to_string();
+    jobs.reverse();
+    jobs.sort_by_key(|job| (job.reason.is_none(), job.state != JobState::Open));
+    json!({"done": totals, "jobs": jobs})
 }
 
 fn beginning(text: &str) -> String {

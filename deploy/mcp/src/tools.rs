@@ -26,6 +26,11 @@ const SUBMIT: &str = "Give the team a mission: either a PDDL `goal` or an Englis
     instruction was interpreted. With `confirm: true`, the mission starts only after you accept that \
     reading with `answer`. Real robots ask for this by default, unless the grammar has read every word and \
     assumed nothing; `confirm: false` waives it.";
+const SUBMIT_JOBS: &str = "On a site, hand in `jobs` as rows of the site file, such as {\"wash panel9\": \
+    {\"at\": \"row2\", \"due\": \"20 min\"}}, or the next shifts of `robots`. THE ROBOTS WILL ACT. A row adds a job or \
+    changes an open one. All rows apply, or none. Sending them again changes nothing, unless `again` is set.";
+const JOBS: &str = "List the team's jobs with their times, and the reason for each that is late or blocked. \
+    Those come first.";
 const ANSWER: &str = "Answer the question about a mission in the `needs_clarification` state. THE ROBOTS WILL ACT \
      on the answer.";
 const CANCEL: &str = "Cancel a mission. This is not an emergency stop: running steps may continue, a load \
@@ -96,7 +101,7 @@ pub fn tools(subject: &Subject) -> Vec<Tool> {
     let types = request_types();
     let request = |(name, description, effect)| {
         let mut arguments = types.iter().find(|(kind, _)| kind == name)?.1.clone();
-        if !matches!(name, "pause" | "resume") {
+        if matches!(name, "status" | "submit" | "answer" | "cancel") {
             arguments.properties.extend(Arguments::of::<missions::Waiting>().properties);
         }
         Some(Tool { name, description, arguments, effect, work: Work::Request })
@@ -104,6 +109,8 @@ pub fn tools(subject: &Subject) -> Vec<Tool> {
     let requests = [
         ("status", STATUS, Effect::None),
         ("submit", SUBMIT, Effect::EachTime),
+        ("submit_jobs", SUBMIT_JOBS, Effect::EachTime),
+        ("jobs", JOBS, Effect::None),
         ("answer", ANSWER, Effect::EachTime),
         ("cancel", CANCEL, Effect::Once),
         ("pause", PAUSE, Effect::Once),

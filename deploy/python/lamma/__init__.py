@@ -7,12 +7,12 @@
 
 from ._allocator import Assignment, Job, Situation, serve_allocator
 from ._executor import Executor, Failed, Step, Unknown
+from ._jobs import JobResult, Receipt
 from ._run import (
     Deviation,
     FaultResult,
     Handover,
     Interval,
-    JobResult,
     PlanStep,
     Result,
     Strike,
@@ -60,6 +60,7 @@ __all__ = [
     "Overload",
     "PlanStep",
     "Reading",
+    "Receipt",
     "Result",
     "Robot",
     "Rule",

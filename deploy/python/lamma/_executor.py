@@ -64,6 +64,7 @@ class _Link:
 class Step:
     """One attempt at an action. `stop` is set when lamma asks for it to end early.
 
+    `duration` is the time that the plan allows for it. `crew` lists the robots that do it together, if it takes several.
     With look-ahead, `after` is the id of the step behind which this one was granted.
     """
 
@@ -72,6 +73,8 @@ class Step:
         self.robot: str = message["robot"]
         self.action: str = message["action"]
         self.args: list[str] = message["args"]
+        self.duration: float | None = message.get("duration")
+        self.crew: list[str] = message.get("crew", [])
         self.stop = threading.Event()
         self.after: str | None = message.get("after")
         self._next: Step | None = None

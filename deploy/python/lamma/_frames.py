@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import csv
 import decimal
+import io
 import math
 import re
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 # The keys whose value is a list, whatever the index of a Series says.
@@ -18,8 +18,8 @@ def is_frame(value: object) -> bool:
     return hasattr(value, "columns") and hasattr(value, "to_dict")
 
 
-def write_frame(frame: Any, file: Path, has_names: bool) -> None:
-    """Write a DataFrame as CSV, so that lamma reads both by the same rules. Without a column for them, the names are its index."""
+def as_csv(frame: Any, has_names: bool) -> str:
+    """A DataFrame as CSV, so that lamma reads both by the same rules. Without a column for them, the names are its index."""
     header = ["" if re.fullmatch(r"Unnamed: \d+", str(column)) else str(column) for column in frame.columns]
     if hasattr(frame, "iter_rows"):
         rows = list(frame.iter_rows())
@@ -35,9 +35,9 @@ def write_frame(frame: Any, file: Path, has_names: bool) -> None:
             header, rows = ["", *header], list(frame.itertuples(name=None))
         else:
             rows = list(frame.itertuples(index=False, name=None))
-    # The byte-order mark overrules the site's `encoding`.
-    with file.open("w", encoding="utf-8-sig", newline="") as output:
-        csv.writer(output).writerows([header, *([_cell(plain(value)) for value in row] for row in rows)])
+    output = io.StringIO()
+    csv.writer(output).writerows([header, *([_cell(plain(value)) for value in row] for row in rows)])
+    return output.getvalue()
 
 
 def _cell(value: Any) -> str:

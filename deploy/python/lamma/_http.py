@@ -19,6 +19,8 @@ from ._socket import SLOW_REQUESTS, TIMEOUT, LammaError
 # For each request: its method, its path, and the socket's key for the one item that the answer is.
 _ROUTES = {
     "submit": ("POST", "missions", "missions"),
+    "submit_jobs": ("POST", "jobs", "receipt"),
+    "jobs": ("GET", "jobs", None),
     "status": ("GET", "status", None),
     "mission": ("GET", "missions/{id}", "missions"),
     "wait": ("GET", "missions/{id}/wait", "missions"),
@@ -91,6 +93,8 @@ class Http:
             answer = self._repeat(method, f"{target}?{urlencode(fields)}".rstrip("?"), None, timeout)
         else:
             answer = self._repeat(method, target, json.dumps(fields).encode(), timeout)
+        if item_of == "receipt":
+            return {item_of: answer}
         return {item_of: [answer]} if item_of else answer
 
     def _repeat(self, method: str, target: str, body: bytes | None, timeout: float) -> Any:

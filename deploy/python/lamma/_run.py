@@ -7,13 +7,14 @@ import secrets
 import time
 import warnings
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 from ._callbacks import Allocator, Callbacks
 from ._command import execute, failure, output
 from ._display import inline
+from ._jobs import JobResult, job_result
 from ._progress import Event, Follower, Progress
 from ._site import PathLike, World, is_scene, is_site, write_world
 from ._socket import LammaError
@@ -28,26 +29,6 @@ class PlanStep:
     args: tuple[str, ...]
     start: float
     end: float
-
-
-@dataclass(frozen=True)
-class JobResult:
-    """What has become of a job. `start` and `end` are `None` unless steps have done it, and exclude the way there."""
-
-    name: str
-    state: str
-    """done, missed (required, but not done), skipped (optional) or undiscovered."""
-    robots: tuple[str, ...]
-    start: float | None
-    end: float | None
-    arrived: float | None
-    """`None` if it was never discovered."""
-    deadline: float | None
-    reward: float | None
-    reason: str | None
-    """Why it was not done."""
-    place: str | None = None
-    """Where it is done, or where its load goes."""
 
 
 @dataclass(frozen=True)
@@ -271,9 +252,7 @@ def _result(printed: Mapping[str, Any], folder: Path, callbacks: Callbacks) -> R
 
 
 def _job_result(job: Mapping[str, Any], callbacks: Callbacks) -> JobResult:
-    known: dict[str, Any] = {it.name: job[it.name] for it in fields(JobResult)}
-    known |= {"robots": tuple(job["robots"]), "reason": job["reason"] and callbacks.readable(job["reason"])}
-    return JobResult(**known)
+    return job_result({**job, "reason": job["reason"] and callbacks.readable(job["reason"])})
 
 
 def _fault_result(fault: Mapping[str, Any]) -> FaultResult:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ._command import execute, failure
-from ._frames import is_frame, plain, plain_table, write_frame
+from ._frames import as_csv, is_frame, plain, plain_table
 from ._socket import LammaError
 
 PathLike = str | os.PathLike[str]
@@ -58,7 +58,8 @@ def _write_site(site: Mapping[str, Any], file: Path) -> None:
     content = dict(site)
     for key, table in site.items():
         if key in _TABLES and is_frame(table):
-            write_frame(table, file.with_name(f"{key}.csv"), has_names=key != "distances")
+            # The byte-order mark overrules the site's `encoding`.
+            file.with_name(f"{key}.csv").write_bytes(as_csv(table, has_names=key != "distances").encode("utf-8-sig"))
             content[key] = f"{key}.csv"
         elif key in _TABLES and isinstance(table, str | os.PathLike):
             # A dict names its CSV files from the working directory.

@@ -14,7 +14,9 @@ from pathlib import Path
 from typing import Any, Literal
 
 from ._command import not_installed, program
+from ._frames import as_csv, is_frame, plain_table
 from ._http import Http
+from ._jobs import JobResult, Receipt, job_result
 from ._socket import LammaError, Socket
 
 # Seconds between two requests for new events.
@@ -136,6 +138,7 @@ class Metrics:
     shares: Shares
     robots: dict[str, Shares] = field(hash=False)
     done_without_steps: int = 0
+    late: int = 0
 
 
 @dataclass(frozen=True)
@@ -192,6 +195,7 @@ class Event:
     cause: str | None = None
     subject: str | None = None
     active: bool | None = None
+    late: bool = False
 
 
 class Team:
@@ -286,6 +290,20 @@ class Team:
             stay_ms=stay if stay is None or isinstance(stay, str) else round(stay * 1000),
             tidy=tidy,
         ).missions[0]
+
+    def submit_jobs(self, jobs: Any = None, *, robots: Any = None, again: bool = False, id: str | None = None) -> Receipt:
+        """Hand in rows of the site file's tables `jobs` and `robots`, each as a dict or a DataFrame. All apply, or none.
+
+        A row adds a job, changes an open one, or gives a robot its next shift. Without either table, the site's own jobs are
+        handed in. A finished job is repeated only with `again`, and then once for each `id`.
+        """
+        id = f"m-{uuid.uuid4().hex[:12]}" if id is None else id
+        answer = self._ask("submit_jobs", jobs=_rows(jobs), robots=_rows(robots), again=again, id=id)
+        return Receipt(**_known(answer["receipt"], Receipt))
+
+    def jobs(self) -> list[JobResult]:
+        """List the jobs of the recently finished missions, and then those of the open ones."""
+        return [job_result(job) for job in self._ask("jobs")["jobs"]]
 
     def wait(self, id: str, timeout: float | None = None) -> Mission:
         """Return the mission once it has an outcome, or raise `TimeoutError` after `timeout` seconds."""
@@ -428,6 +446,12 @@ class Team:
 
 def _known(fields: dict[str, Any], kind: type) -> dict[str, Any]:
     return {key: value for key, value in fields.items() if key in kind.__annotations__}
+
+
+def _rows(table: Any) -> Any:
+    if isinstance(table, str | os.PathLike):
+        raise LammaError("bad_request", "give the rows as a dict or a DataFrame, or hand in a file with `lamma submit --jobs`")
+    return as_csv(table, has_names=True) if is_frame(table) else plain_table(table, is_distances=False)
 
 
 def _metrics(fields: dict[str, Any]) -> Metrics:

@@ -17,7 +17,7 @@ from web import Web
 from yard import Yard, box_facts, edit
 
 LAMMA = os.environ.get("LAMMA", "lamma")
-READING = {"describe_world", "search_world", "plan", "status"}
+READING = {"describe_world", "search_world", "plan", "status", "jobs"}
 HALF_READ = "Bring tote1 to bay3 and mop the floor"
 
 
@@ -61,7 +61,7 @@ class Tools(InFolder):
             async with agent.client:
                 self.assertEqual(
                     await agent.tools(),
-                    dict.fromkeys(READING, True) | dict.fromkeys(["submit", "answer", "cancel", "pause", "resume"], False),
+                    dict.fromkeys(READING, True) | dict.fromkeys(["submit", "submit_jobs", "answer", "cancel", "pause", "resume"], False),
                 )
                 world = await agent.call("describe_world")
                 self.assertIn("(tote-at ?t - tote ?b - bay)", world["predicates"])
@@ -131,7 +131,7 @@ class Tools(InFolder):
 
         async def act(agent: Agent) -> None:
             async with agent.client:
-                self.assertEqual((await agent.tools()).keys(), READING - {"status"})
+                self.assertEqual((await agent.tools()).keys(), READING - {"status", "jobs"})
                 cases: list[tuple[dict[str, Any], str]] = [
                     ({}, "either `goal` or `instruction`"),
                     ({"gaol": "(empty r1)"}, "did you mean `goal`"),

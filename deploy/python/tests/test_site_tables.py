@@ -32,7 +32,8 @@ def in_empty_folder(tmp_path, monkeypatch):
 
 def world(**changes):
     folder = lamma.write_world(SITE | changes, "w")
-    return [file.read_text(encoding="utf-8") for file in sorted(folder.iterdir())]
+    # The copy of the site has its cells as they were written.
+    return [file.read_text(encoding="utf-8") for file in sorted(folder.iterdir()) if file.name != "generated-site.json"]
 
 
 def saved(text, encoding="utf-8", name="table"):

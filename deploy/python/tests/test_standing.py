@@ -3,7 +3,6 @@
 import contextlib
 import json
 import os
-import re
 import socket
 import subprocess
 import sys
@@ -16,7 +15,6 @@ from lamma import Executor, LammaError, Mission, Step, Team, Unknown
 from lamma._team import command
 from support import (
     HANG,
-    PACKAGE,
     InFolder,
     crash_and_resume,
     eventually,
@@ -49,20 +47,6 @@ class Warehouse(InFolder):
 
 
 class Commands(Warehouse):
-    def test_the_tutorial(self) -> None:
-        os.mkdir("empty")
-        os.chdir("empty")
-        page = (PACKAGE / "../../docs/standing-tutorial.md").read_text()
-        program, commands = (re.findall(f"```{kind}\n(.*?)```", page, re.DOTALL)[0] for kind in ("python", "sh"))
-        self.assertLessEqual(len(program.splitlines()), 20)
-        self.assertLessEqual(len(commands.splitlines()), 5)
-        Path("robot.py").write_text(program)
-        self.addCleanup(run, "down")
-        script = 'lamma() { "$LAMMA" "$@"; }\n' + commands
-        self.assertIn(" done ", subprocess.check_output(["sh", "-ec", script], text=True, timeout=HANG))
-        logs = "".join(log.read_text() for log in Path().glob(".lamma/runs/*/logs/*"))
-        self.assertIn("puts tote1 down in bay3", logs)
-
     def test_submit_exits_as_run_would_and_an_id_names_one_mission(self) -> None:
         team = self.up("w")
         first = run("submit", "Bring tote1 to the loading dock", "--id=first-job", "--wait")

@@ -65,6 +65,9 @@ impl fmt::Display for JobTotals {
 #[test]
 fn only_jobs_that_are_done_collect_their_rewards() {
     let job = |state, reward| JobResult {
+        due: None,
+        mission: None,
+        expected_end: None,
         name: String::new(),
         state,
         robots: Vec::new(),

@@ -38,6 +38,7 @@ pub mod source;
 pub mod suggest;
 pub mod timing;
 mod walk;
+mod windows;
 
 pub use check::{check_domain, check_problem, check_timed_problem};
 pub use codes::explain;
@@ -61,4 +62,4 @@ pub use relation_index::Relations;
 pub use relations::{relations_of, selector};
 pub use sexpr::MAX_TOKENS;
 pub use source::Source;
-pub use timing::{TimedLiteral, TimedProblem, Timing};
+pub use timing::{TimedLiteral, TimedProblem, Timing, Urgency};

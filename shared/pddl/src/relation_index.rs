@@ -34,6 +34,24 @@ impl Relations {
         Relations(Arc::new(Index { facts, subjects }))
     }
 
+    /// The same relations with these facts in place of theirs, which are also all there are of the `further` subjects. Each
+    /// fact is a predicate with its arguments.
+    #[must_use]
+    pub fn restated(
+        &self,
+        facts: impl Iterator<Item = (Name, Vec<Name>)>,
+        further: &BTreeSet<String>,
+    ) -> Relations {
+        let mut all =
+            BTreeMap::from_iter(self.0.facts.keys().map(|predicate| (predicate.clone(), Pairs::new())));
+        for (predicate, args) in facts {
+            if let (Some(pairs), Some((subject, others))) = (all.get_mut(&predicate), args.split_first()) {
+                pairs.entry(subject.clone()).or_default().insert(others.to_vec());
+            }
+        }
+        Relations::new(all, self.0.subjects.iter().cloned().chain(further.iter().map(Name::new)).collect())
+    }
+
     /// Whether a predicate is one of them.
     pub fn has(&self, predicate: &Name) -> bool {
         self.0.facts.contains_key(predicate)

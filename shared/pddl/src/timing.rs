@@ -1,5 +1,7 @@
 //! The temporal part of a task, kept as a table beside the flat [`Domain`] and [`Problem`].
 
+use std::collections::BTreeMap;
+
 use crate::ast::{Domain, GroundAtom, Problem};
 use crate::durative::DurativeAction;
 
@@ -23,6 +25,27 @@ pub struct TimedProblem {
     pub literals: Vec<TimedLiteral>,
 }
 
+/// How soon a job is wanted. Neither value makes a plan invalid.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Urgency {
+    /// Jobs of a higher priority go first.
+    pub priority: i32,
+    /// When it should end.
+    pub due: Option<f64>,
+}
+
+impl Urgency {
+    /// A job is on time until so long after it is due, which allows for the gaps between steps.
+    pub const GRACE: f64 = 0.05;
+
+    /// Of a job for which both are given. A priority of 0 is none.
+    #[must_use]
+    pub fn and(self, other: Urgency) -> Urgency {
+        let priority = [self.priority, other.priority].into_iter().filter(|it| *it != 0).max().unwrap_or(0);
+        Urgency { priority, due: self.due.into_iter().chain(other.due).reduce(f64::min) }
+    }
+}
+
 /// What a flat domain and problem leave out.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Timing {
@@ -38,6 +61,10 @@ pub struct Timing {
     pub gap_allowance: f64,
     /// Whether some ways are longer than in the user's own description, so that no argument about time proves anything.
     pub has_detours: bool,
+    /// By the fact of a job.
+    pub urgencies: BTreeMap<GroundAtom, Urgency>,
+    /// Whether a standing team's rows may add and replace timed literals.
+    pub is_amendable: bool,
 }
 
 impl Timing {

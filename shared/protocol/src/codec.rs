@@ -18,7 +18,7 @@ const HEAD: usize = 10;
 const USUAL_BYTES: usize = 128;
 
 /// The version of the wire format. Both ends must agree.
-pub const WIRE_VERSION: u16 = 10;
+pub const WIRE_VERSION: u16 = 11;
 
 /// The largest message, in bytes; larger ones are refused on both sides. Only the simulator's list of facts may be larger.
 pub const MAX_MESSAGE_BYTES: usize = 8 << 20;

@@ -20,7 +20,7 @@ use crate::frame::Frame;
 use crate::id::AgentId;
 use crate::look_ahead::Readiness;
 use crate::message::ObjectEdit;
-use crate::status::{Attempt, Session, Status};
+use crate::status::{Attempt, Session, Share, Status};
 
 /// The owner of all that has no part of its own.
 const TEAM: u32 = u32::MAX;
@@ -38,6 +38,7 @@ enum RobotPart<'a> {
     Observed(Session, u64),
     Readiness(Readiness),
     Held,
+    Share(Box<Share>),
 }
 
 struct Writer<'a> {
@@ -170,11 +171,13 @@ impl Status {
         let readiness = std::mem::take(&mut self.readiness).into_iter();
         let readiness = readiness.map(|(agent, readiness)| (agent, RobotPart::Readiness(readiness)));
         let held = std::mem::take(&mut self.held).into_iter().map(|agent| (agent, RobotPart::Held));
+        let shares = std::mem::take(&mut self.shares).into_iter();
+        let shares = shares.map(|share| (share.attempt.agent, RobotPart::Share(Box::new(share))));
         let mut writer = Writer::new(frame);
         writer.add(TEAM, &self);
         writer.add(NEW_FACTS, &Vec::from_iter(new_facts.iter().rev()));
         writer.add(OBJECT_EDITS, &Vec::from_iter(object_edits.iter().rev()));
-        for (agent, part) in attempts.chain(observed).chain(readiness).chain(held) {
+        for (agent, part) in attempts.chain(observed).chain(readiness).chain(held).chain(shares) {
             writer.add(agent.0.into(), &part);
         }
         writer.finish();
@@ -186,6 +189,7 @@ impl Status {
             RobotPart::Observed(session, number) => self.observed.push((agent, session, number)),
             RobotPart::Readiness(readiness) => drop(self.readiness.insert(agent, readiness)),
             RobotPart::Held => self.held.extend([agent]),
+            RobotPart::Share(share) => self.shares.push(*share),
         }
         Some(())
     }
@@ -234,7 +238,7 @@ impl<'a> Frame<'a> {
         Status { time: whole, makespan: whole, ..Status::default() }
     }
 
-    /// A status with nothing but one robot's attempts, observations, readiness and hold.
+    /// A status with nothing but one robot's attempts, shares, observations, readiness and hold.
     pub fn status_of(&self, agent: AgentId) -> Status {
         let mut status = Status::default();
         let read = self.parts_of(agent).into_iter().try_for_each(|words| status.add_part(agent, words));

@@ -84,7 +84,7 @@ pub fn retime(
             let moment = |awaited: Awaited| match awaited {
                 Awaited::Begin(gate) => placed.get(&gate).map(|(start, _)| *start),
                 Awaited::End(gate) => placed.get(&gate).map(|(_, end)| *end),
-                Awaited::Literal(_) => None,
+                Awaited::Literal(_) | Awaited::LiteralsUntil(_) => None,
                 Awaited::Earlier(position) => earlier.get(position).copied(),
             };
             let gates = gates.iter().copied().chain([Gate { agent: *agent, done: *index }]).map(Awaited::End);

@@ -33,6 +33,8 @@ pub struct Status {
     /// Executor steps whose outcome is not known. A robot has at most one, unless its executor has asked for steps ahead:
     /// those follow it in their order.
     pub attempts: Vec<Attempt>,
+    /// What the attempts of crews ask of each member that has an executor.
+    pub shares: Vec<Share>,
     /// For each robot whose last attempt failed, that attempt and the reason.
     pub failed: Vec<(Attempt, String)>,
     /// A new epoch is granted, and opens when no attempt is running.
@@ -62,6 +64,8 @@ pub struct Status {
     /// If logical time follows the wall clock: the time of the next timed literal. Steps that are planned to end after
     /// it wait for their time.
     pub next_literal: Option<f64>,
+    /// How many of the `disturbances` were timed literals.
+    pub literals_passed: u64,
     /// The changes of simulated robots' paces in the whole run.
     pub paces: Vec<Pace>,
     /// A simulated robot has turned out to be slow, and logical time stands until the coordinator has decided.
@@ -114,6 +118,32 @@ pub struct Attempt {
     pub doubt: Option<String>,
     /// The executor is asked to stop it.
     pub stop: bool,
+}
+
+/// One member's part in the attempt of a crew. For its executor, it takes the place of that attempt.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Share {
+    /// The id of the crew's attempt.
+    pub of: String,
+    /// With the member's own id, session and doubt.
+    pub attempt: Attempt,
+    /// The member's name.
+    pub robot: String,
+    /// The names of all members, in the order of the action's arguments.
+    pub crew: Vec<String>,
+    /// How far it is.
+    pub stage: ShareStage,
+}
+
+/// See [`Share`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum ShareStage {
+    /// No executor starts until every member has answered with its session.
+    Called,
+    /// The session that has answered may start it.
+    Begun,
+    /// This member has ended, and others have not.
+    Ended,
 }
 
 impl Status {

@@ -21,6 +21,8 @@ pub enum Awaited {
     /// The end of the step of an earlier epoch that has this position in
     /// [`Continuity::running`](crate::message::Continuity::running).
     Earlier(usize),
+    /// The timed literals up to this time, where others may be added while the plan runs.
+    LiteralsUntil(crate::timing::Time),
 }
 
 /// What the two ends of a step wait for.

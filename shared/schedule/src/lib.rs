@@ -21,6 +21,7 @@ mod model;
 mod neighbourhood;
 mod problem;
 mod project;
+mod ranking;
 mod recharging;
 mod route;
 mod route_cache;
@@ -37,12 +38,23 @@ use lamma_roadmap::Random;
 pub use margin::{margin, typical_step};
 pub use matching::Matching;
 pub use problem::*;
+pub use ranking::MOST_TIERS;
 pub use schedule::{Activity, ActivityId, NoSchedule, Schedule};
 
 use model::Model;
 
 /// The best schedule that is found, with the jobs that fit nowhere left out.
 pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
+    if !ranking::is_ranked(problem) {
+        solve_unranked(problem, effort)
+    } else if project::can_search(problem) {
+        ranking::solve(problem, effort, &project::solve)
+    } else {
+        ranking::solve(problem, effort, &solve_unranked)
+    }
+}
+
+fn solve_unranked(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
     if is_searched_as_project(problem) || project::is_overloaded(problem, effort) {
         return project::solve(problem, effort);
     }
@@ -61,7 +73,9 @@ pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedu
 
 /// Whether [`Problem::repair`] and [`Problem::spread`] apply to a problem.
 pub fn is_searched_as_project(problem: &Problem) -> bool {
-    project::is_project(problem) || project::needs_margins(problem)
+    project::is_project(problem)
+        || project::needs_margins(problem)
+        || ranking::is_ranked(problem) && project::can_search(problem)
 }
 
 /// The robots that lack the time or the charge for the way to their ends, even without jobs. Empty if that is not known.

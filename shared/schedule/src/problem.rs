@@ -177,6 +177,10 @@ pub struct Job {
     pub wait: Time,
     /// What leaving it out costs.
     pub worth: Worth,
+    /// Jobs of a higher priority end as early as they can, whatever that costs the others.
+    pub priority: i32,
+    /// When it should end. It is done later if that cannot be kept.
+    pub due: Option<Time>,
 }
 
 /// What a job is done for. By default it is required.
@@ -186,16 +190,20 @@ pub struct Worth {
     pub is_optional: bool,
     /// What it earns.
     pub reward: f64,
+    /// Of a required job: how many required jobs of the lowest priority it outweighs. The scheduler sets it.
+    pub precedence: f64,
 }
 
 impl Worth {
     /// Of a job that is done only for the sake of those after it.
-    pub const IMPLIED: Worth = Worth { is_optional: true, reward: 0.0 };
+    pub const IMPLIED: Worth = Worth { is_optional: true, reward: 0.0, precedence: 0.0 };
 }
 
 /// What a schedule forgoes. It counts before the objective, and less is better.
 #[derive(Clone, Copy, Debug, Default, PartialEq, PartialOrd)]
 pub struct Loss {
+    /// The sum of the precedences.
+    pub precedence: f64,
     /// The number of required jobs.
     pub required: usize,
     /// The sum of the rewards.
@@ -210,6 +218,7 @@ impl Problem {
             let worth = self.jobs[job].worth;
             loss.required += usize::from(!worth.is_optional);
             loss.reward += worth.reward;
+            loss.precedence += worth.precedence;
         }
         loss
     }

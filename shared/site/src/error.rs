@@ -13,7 +13,7 @@ pub(crate) type Result<T> = std::result::Result<T, WorldError>;
 /// The most names that a message lists.
 const MOST_LISTED: usize = 12;
 
-/// A line of the site file or of one of its CSV files.
+/// A line of the site file or of one of its CSV files. Rows that come from no file have the line 0.
 #[derive(Clone, Debug)]
 pub(crate) struct Origin {
     pub file: Rc<Path>,
@@ -22,13 +22,16 @@ pub(crate) struct Origin {
 
 impl Origin {
     pub fn error(&self, message: impl Display) -> WorldError {
-        let message = printable(&format!("line {}: {message}", self.line));
+        let line = if self.line == 0 { String::new() } else { format!("line {}: ", self.line) };
+        let message = printable(&format!("{line}{message}"));
         WorldError::Invalid { path: self.file.to_path_buf(), message }
     }
 
     /// How a message about `other` refers to this line.
     pub(crate) fn seen_from(&self, other: &Origin) -> String {
-        if self.file == other.file {
+        if self.line == 0 {
+            format!("a row of {}", self.file.display())
+        } else if self.file == other.file {
             format!("line {}", self.line)
         } else {
             format!("line {} of {}", self.line, self.file.display())

@@ -38,17 +38,21 @@ pub(crate) fn is_generated(folder: &Path, files: &[(&str, String)]) -> bool {
     })
 }
 
-fn with_notice(name: &str, body: &str) -> String {
+pub(crate) fn with_notice(name: &str, body: &str) -> String {
     format!("{}\n{body}", first_line(name, body))
 }
 
-fn is_unedited(name: &str, text: &str) -> bool {
+pub(crate) fn is_unedited(name: &str, text: &str) -> bool {
     text.split_once('\n').is_some_and(|(first, body)| first == first_line(name, body))
 }
 
 fn first_line(name: &str, body: &str) -> String {
-    let comment = if name.ends_with(".toml") { '#' } else { ';' };
-    format!("{comment} {SITE_NOTICE} {}", checksum(body.as_bytes()))
+    let notice = format!("{SITE_NOTICE} {}", checksum(body.as_bytes()));
+    match name.rsplit_once('.') {
+        Some((_, "json")) => format!("{{\"comment\": {},", serde_json::Value::from(notice)),
+        Some((_, "toml")) => format!("# {notice}"),
+        _ => format!("; {notice}"),
+    }
 }
 
 #[cfg(test)]

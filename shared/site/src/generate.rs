@@ -4,14 +4,15 @@ use std::path::{Path, PathBuf};
 
 use lamma_world::{SITE_RECORD_FILE, SiteRecord, WorldError, checksum, printable, write_new};
 
-use crate::check::check;
+use crate::check::Tables;
 use crate::draft::left_out_in;
 use crate::error::list;
 use crate::folder::{is_generated, write_generated};
 use crate::moves::{MOST_PLACES_WITH_ALL_PAIRS, Network};
 use crate::read::{Node, parse, read_text};
+use crate::service::{KEPT_SITE_FILE, kept_site};
 use crate::site::Site;
-use crate::write::{files, used_tools};
+use crate::write::{Symbols, files, used_tools};
 
 const TOO_LARGE: &str = "the world of this site would be too large for lamma to read. Use fewer jobs or distances, or give \
                          `by` and the kinds' `takes` once for each verb, and not for each job";
@@ -97,10 +98,12 @@ pub fn csv_files(file: &Path) -> Result<Vec<PathBuf>, WorldError> {
 }
 
 fn world(file: &Path, text: &str, root: Node, folder: &Path) -> Result<(Generated, Files), WorldError> {
-    let (mut site, network, namer) = check(root)?;
+    let tables = Tables::read(root)?;
+    let (mut site, network, namer) = tables.check()?;
     site.left_out = left_out_in(text);
-    let files = files(&site, &network, namer, folder)
+    let mut files = files(&site, &network, Symbols::of(&site, namer), None, folder)
         .ok_or_else(|| WorldError::Invalid { path: file.to_owned(), message: TOO_LARGE.into() })?;
+    files.push((KEPT_SITE_FILE, kept_site(&tables, &site, &files)?));
     let notes = notes(&site, &network).iter().map(|note| printable(note)).collect();
     let jobs = site.jobs.iter().filter(|job| !job.is_implied).count();
     Ok((Generated { places: site.places.len(), robots: site.robots.len(), jobs, notes }, files))
@@ -108,6 +111,10 @@ fn world(file: &Path, text: &str, root: Node, folder: &Path) -> Result<(Generate
 
 fn notes(site: &Site, network: &Network) -> Vec<String> {
     let mut notes = site.notes.clone();
+    if site.jobs.is_empty() {
+        notes.push("there are no jobs: hand them to a standing team with `lamma submit --jobs FILE`".into());
+        return notes;
+    }
     let verbs = site.verbs.iter().zip(site.jobs_by_verb()).filter(|(_, jobs)| jobs.is_empty());
     let verbs = list(verbs.map(|(verb, _)| verb.label.text.as_str()));
     let used = used_tools(site);

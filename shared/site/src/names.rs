@@ -113,7 +113,7 @@ pub(crate) fn is_reserved(name: &str) -> bool {
 }
 
 /// Gives out each PDDL name once.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Namer {
     taken: BTreeSet<String>,
     /// For each name that was wanted several times: the last number put behind it.

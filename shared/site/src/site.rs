@@ -99,6 +99,7 @@ pub(crate) struct Tool {
 }
 
 /// A kind of work.
+#[derive(Clone)]
 pub(crate) struct Verb {
     pub label: Label,
     /// The predicate that says that the work has been done.
@@ -137,6 +138,7 @@ pub(crate) enum Location {
     },
 }
 
+#[derive(Clone)]
 pub(crate) struct Job {
     pub label: Label,
     pub verb: usize,
@@ -149,6 +151,9 @@ pub(crate) struct Job {
     pub wait: Option<f64>,
     pub earliest: Option<f64>,
     pub deadline: Option<f64>,
+    /// A soft deadline.
+    pub due: Option<f64>,
+    pub priority: i32,
     /// What makes it optional.
     pub reward: Option<f64>,
     /// The job whose end discovers it.

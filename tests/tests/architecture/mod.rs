@@ -29,7 +29,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
     ("lamma-world", &["lamma-pddl"]),
     ("lamma-layout", &["lamma-world"]),
-    ("lamma-site", &["lamma-pddl", "lamma-world"]),
+    ("lamma-site", &["lamma-pddl", "lamma-protocol", "lamma-world"]),
     ("lamma-checks", &["lamma-pddl", "lamma-planner", "lamma-roles", "lamma-structure", "lamma-world"]),
     ("lamma-vda5050", &[]),
     (

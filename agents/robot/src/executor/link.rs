@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
 use lamma_protocol::record::Entry;
-use lamma_protocol::status::{Attempt, Session};
+use lamma_protocol::status::{Attempt, Session, Share, ShareStage};
 use lamma_protocol::{AgentId, Frame, Hold, MAX_AHEAD, Readiness, Tick};
 
 use super::hold::Holding;
@@ -100,6 +100,8 @@ pub(super) struct Link {
     seen_at: Tick,
     /// The open attempts, oldest first. Only the first is reported, so the arbiter gets their ends in order.
     open: Vec<Open>,
+    /// Its shares in the attempts of crews, as the newest frame shows them.
+    shares: Vec<Share>,
     /// The executor's readiness for steps, as the newest frame shows it.
     shown: Readiness,
     /// See [`Readiness::watches`].
@@ -128,6 +130,7 @@ impl Link {
             wanted: 1,
             seen_at: Tick(0),
             open: Vec::new(),
+            shares: Vec::new(),
             shown: Readiness::default(),
             watches: Vec::new(),
             survey: Survey::Complete,
@@ -178,7 +181,7 @@ impl Link {
 
     /// Whether a step could be started now.
     pub(crate) fn is_free(&self) -> bool {
-        self.open.is_empty() && self.has_room() && self.broken.is_none()
+        self.open.is_empty() && self.shares.is_empty() && self.has_room() && self.broken.is_none()
     }
 
     /// The last open attempt, if a further step may be requested behind it. Without look-ahead, that needs
@@ -186,7 +189,8 @@ impl Link {
     pub(crate) fn attempt_to_follow(&self, with_end: bool) -> Option<&Attempt> {
         let looks_ahead = with_end || self.connection.as_ref()?.readiness.ahead > 1;
         let last = self.open.last().filter(|_| looks_ahead && self.has_room() && self.broken.is_none())?;
-        Some(&last.attempt)
+        // A share may be in another robot's step.
+        self.shares.is_empty().then_some(&last.attempt)
     }
 
     /// Whether the executor's next message must stay unread. The arbiter applies a report's observations
@@ -197,7 +201,20 @@ impl Link {
 
     pub fn report(&self) -> ExecutorReport {
         let attempt = self.open.first().map(|open| (open.attempt.id.clone(), open.state.clone()));
+        let attempt = attempt.or_else(|| self.answer_to_call());
         ExecutorReport { session: self.session, attempt, observations: self.observations.clone() }
+    }
+
+    /// Whether it takes part in the attempt to which it is called. `None` while its executor may yet connect.
+    fn answer_to_call(&self) -> Option<(String, AttemptState)> {
+        let attempt = &self.shares.iter().find(|share| share.stage == ShareStage::Called)?.attempt;
+        let refusal = match &self.broken {
+            _ if attempt.stop => Some("it was asked to stop before it began".to_owned()),
+            Some(why) => Some(why.clone()),
+            None => self.connection.as_ref()?.readiness.unavailable.clone(),
+        };
+        let refused = |why| AttemptState::Ended(Ending { failure: Some(why), observed: Vec::new() });
+        Some((attempt.id.clone(), refusal.map_or(AttemptState::Running, refused)))
     }
 
     /// The executor's readiness for steps, if the newest frame shows a different one.
@@ -238,6 +255,11 @@ impl Link {
             status.observed.iter().find(|(a, s, _)| (*a, *s) == (self.agent, self.session))
         {
             self.observations.retain(|(number, _)| number > last);
+        }
+        self.shares = status.shares;
+        for share in &self.shares {
+            status.attempts.retain(|attempt| attempt.id != share.of);
+            status.attempts.extend((share.stage == ShareStage::Begun).then(|| share.attempt.clone()));
         }
         self.shown = status.readiness.remove(&self.agent).unwrap_or_default();
         let watched = std::mem::take(&mut self.shown.watched);
@@ -294,7 +316,7 @@ impl Link {
             AttemptState::InDoubt("the robot's process was restarted during the step".into())
         } else if self.has_room() && attempt.doubt.is_none() && !attempt.stop {
             told.introduced = true;
-            self.commands.push_back(ToExecutor::Start(assignment(&attempt, &self.open)));
+            self.commands.push_back(ToExecutor::Start(assignment(&attempt, &self.open, &self.shares)));
             AttemptState::Running
         } else {
             AttemptState::Ended(Ending { failure: Some("it was never started".into()), observed: vec![] })
@@ -317,7 +339,7 @@ impl Link {
                 continue;
             };
             if hello.recover && !std::mem::replace(&mut told.introduced, true) {
-                self.commands.push_back(ToExecutor::Recover(assignment(attempt, before)));
+                self.commands.push_back(ToExecutor::Recover(assignment(attempt, before, &self.shares)));
             }
             if hello.stop && attempt.stop && !std::mem::replace(&mut told.stop, true) {
                 self.commands.push_back(ToExecutor::Stop { id: attempt.id.clone() });
@@ -474,11 +496,17 @@ fn short_reason(reason: Option<String>) -> String {
 }
 
 /// The message about an attempt that follows the robot's open ones in `before`.
-fn assignment(attempt: &Attempt, before: &[Open]) -> Assignment {
-    let robot = attempt.act.args.first().cloned().unwrap_or_default();
-    let own = |name: &String| own_name(name, &robot).to_string();
-    let (action, args) = (own(&attempt.act.action), attempt.act.args.iter().skip(1).map(own).collect());
+fn assignment(attempt: &Attempt, before: &[Open], shares: &[Share]) -> Assignment {
+    let first = attempt.act.args.first().cloned().unwrap_or_default();
+    let share = shares.iter().find(|share| share.attempt.id == attempt.id);
+    let (robot, crew) =
+        share.map_or_else(|| (first.clone(), Vec::new()), |it| (it.robot.clone(), it.crew.clone()));
+    let own = |name: &String| own_name(name, &first).to_string();
+    let (action, mut args) = (own(&attempt.act.action), Vec::from_iter(attempt.act.args.iter().map(own)));
+    if let Some(at) = attempt.act.args.iter().position(|arg| arg.eq_ignore_ascii_case(&robot)) {
+        args.remove(at);
+    }
     let last = before.last().filter(|last| !(last.has_ended() && last.may_succeed()));
     let after = last.map(|last| last.attempt.id.clone());
-    Assignment { id: attempt.id.clone(), robot, action, args, duration: attempt.duration, after }
+    Assignment { id: attempt.id.clone(), robot, action, args, duration: attempt.duration, after, crew }
 }

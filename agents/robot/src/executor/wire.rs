@@ -21,6 +21,9 @@ pub struct Assignment {
     /// The open attempt that must succeed before this one begins.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
+    /// All robots that do it together, if it takes several.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub crew: Vec<String>,
 }
 
 /// From the robot to its executor.

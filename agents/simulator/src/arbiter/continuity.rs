@@ -108,7 +108,7 @@ impl Arbiter {
     pub(crate) fn start_after(&self, agent: AgentId, gates: &[Gate], waits: &Waits) -> f64 {
         let earlier = waits.begin.iter().filter_map(|awaited| match awaited {
             Awaited::Earlier(position) => Some(self.earlier_steps().get(*position)?.end.units()),
-            Awaited::Begin(_) | Awaited::End(_) | Awaited::Literal(_) => None,
+            Awaited::Begin(_) | Awaited::End(_) | Awaited::Literal(_) | Awaited::LiteralsUntil(_) => None,
         });
         // An outage may have kept the step from starting then.
         let now = self.has_outages().then(|| self.steps.time.units());

@@ -107,7 +107,7 @@ pub fn apply_edits(
     let (Some(old), Some(new)) = (&before.declared, &after.declared) else {
         return Err(EditError::of("this team's world cannot be edited"));
     };
-    let changes = carried_changes(&before.objects, old, new)?;
+    let mut changes = carried_changes(&before.objects, old, new)?;
     let names = |declared: &Declared, changes: &ObjectChanges| -> BTreeSet<Name> {
         let objects = declared.living(changes).into_iter().chain(declared.domain.constants.clone());
         objects.map(|object| object.name).collect()
@@ -122,9 +122,10 @@ pub fn apply_edits(
             ));
         }
     }
+    let interpreters = new.interpreters(&changes).map_err(EditError::of)?;
     let happened = before.steps.literals_ahead.last().map_or(before.steps.literals, |last| last + 1);
     if let Some(literal) =
-        (0..happened).find(|&i| after.timed.literals().get(i) != before.timed.literals().get(i))
+        (0..happened).find(|&i| interpreters.timed.literals().get(i) != before.timed.literals().get(i))
     {
         let literal = &before.timed.literals()[literal];
         let why = format!(
@@ -140,7 +141,6 @@ pub fn apply_edits(
     let mut state = before.state.clone();
     state.facts.retain(&exists);
     state.values.retain(|term, _| exists(term));
-    let interpreters = new.interpreters(&changes).map_err(EditError::of)?;
     let values = state.values.keys().map(|term| Init::Value(term.clone(), Decimal("0".into())));
     let items: Vec<Init> = state.facts.iter().cloned().map(Init::Fact).chain(values).collect();
     let misfit = |error| EditError::of(format!("the team's state does not match the domain: {error}"));
@@ -181,6 +181,10 @@ pub fn apply_edits(
             variables.zones.set_robots(robots.iter());
         }
         settle_variables(after.variables(), &before.state, &mut state)?;
+    }
+    if changes.book.serial > 0 {
+        let order = state.facts.iter().filter(|fact| new.domain.relations.has(&fact.predicate));
+        changes.book.order = order.map(GroundAtom::to_string).collect();
     }
     let added_robots = changes.robots.clone();
     let mut monitors = after.carried_records(before);
@@ -239,6 +243,7 @@ fn carried_changes(
     changes.generation += 1;
     changes.removed.retain(|name| has(new, name));
     changes.added.retain(|object| has(old, &object.name) || !has(new, &object.name));
+    changes.book.objects.retain(|name| !has(new, name));
     for mut robot in std::mem::take(&mut changes.robots) {
         if let Some(object) =
             changes.added.iter().find(|object| object.name.eq_ignore_ascii_case(&robot.name))

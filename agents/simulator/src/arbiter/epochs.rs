@@ -38,6 +38,9 @@ impl Arbiter {
     /// executor's step is in doubt.
     pub(super) fn close_epoch(&mut self, recording: &Recording, grant: Grant, carry_over: bool) {
         for key in self.open.keys().into_iter().rev() {
+            if self.lose_members(key, &grant.lost) {
+                continue;
+            }
             let begun = &self.open[key].begun;
             let real = self.executors.contains(&begun.agent);
             let robots =

@@ -19,6 +19,13 @@ pub(super) enum Outside {
         id: String,
         state: AttemptState,
     },
+    /// What one member says of the crew's attempt with this id.
+    Member {
+        id: String,
+        agent: AgentId,
+        session: Option<Session>,
+        state: AttemptState,
+    },
     Observed {
         agent: AgentId,
         session: Session,

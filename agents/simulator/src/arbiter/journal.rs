@@ -61,6 +61,9 @@ pub(super) enum Entry {
         /// Why the step was known to end too late. Replay begins a step without this, as it was begun then.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         lateness: Option<String>,
+        /// The members of its crew whose executors are told.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        crew: Vec<AgentId>,
     },
     /// A step was granted ahead.
     Queued { at: Tick, agent: AgentId, request: Request, version: u64, session: Session },
@@ -121,6 +124,7 @@ impl Arbiter {
         let withheld = !self.has_skill(agent, action) && self.is_former_skill(action);
         let lateness = self.lateness(agent, &request);
         self.transact(Entry::Judged {
+            crew: self.crew_to_tell(agent, &request.act),
             at: self.now,
             agent,
             request,
@@ -186,9 +190,9 @@ impl Arbiter {
     pub(super) fn apply(&mut self, entry: &Entry) {
         let recording = &Recording(());
         match entry {
-            Entry::Judged { at, agent, request, session, lateness, .. } => {
+            Entry::Judged { at, agent, request, session, lateness, crew, .. } => {
                 self.now = *at;
-                self.settle(recording, *agent, request, *session, lateness.as_deref());
+                self.settle(recording, *agent, request, (*session, crew), lateness.as_deref());
             }
             Entry::Queued { at, agent, request, session, .. } => {
                 self.now = *at;

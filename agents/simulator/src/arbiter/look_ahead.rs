@@ -61,6 +61,7 @@ impl Arbiter {
             && !self.is_answered(agent, request)
             && !self.events.is_due(agent)
             && self.is_free_of_time(request)
+            && self.crew_to_tell(agent, &request.act).is_empty()
     }
 
     /// Whether the step needs no clock, and no happening that is still to come.
@@ -71,7 +72,7 @@ impl Arbiter {
             Awaited::Literal(index) => {
                 index < self.steps.literals || self.steps.literals_ahead.contains(&index)
             }
-            Awaited::Begin(_) | Awaited::End(_) | Awaited::Earlier(_) => true,
+            Awaited::Begin(_) | Awaited::End(_) | Awaited::Earlier(_) | Awaited::LiteralsUntil(_) => true,
         };
         self.clocked_slot(request).is_none()
             && ends_by_itself(request)
@@ -128,6 +129,7 @@ impl Arbiter {
         self.start_effects(trial, &action, duration, duration).ok()?;
         let begun = Begun {
             stretch: None,
+            crew: Vec::new(),
             agent,
             request: request.clone(),
             start,

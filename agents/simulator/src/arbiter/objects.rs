@@ -62,6 +62,8 @@ pub(super) enum ObjectError {
     NoSlot(usize),
     #[error("the world has reached its limit of {} MiB of facts: remove objects first", MAX_TABLE_BYTES >> 20)]
     Full,
+    #[error("{0}")]
+    Refused(String),
     #[error(transparent)]
     Facts(#[from] ObservationError),
     #[error(transparent)]
@@ -128,11 +130,15 @@ impl Declared {
         let objects = self.living(changes);
         Ok(Interpreters {
             flat: Interpreter::new(&self.domain, &objects)?,
-            timed: TimedInterpreter::new(&self.domain, &objects, &self.timing)?,
+            timed: TimedInterpreter::new(
+                &self.domain,
+                &objects,
+                &self.timing.with_windows(changes.book.literals()),
+            )?,
         })
     }
 
-    fn check(&self, object: &Object) -> Result<(), ObjectError> {
+    pub(super) fn check(&self, object: &Object) -> Result<(), ObjectError> {
         let Object { name, object_type } = object;
         let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
         let begins_well = name.starts_with(|c: char| c.is_ascii_alphabetic());
@@ -270,10 +276,13 @@ impl Arbiter {
         freed
     }
 
-    fn change_interpreters(&mut self, removed: &[Name], added: &[TypedName]) -> Result<(), ObjectError> {
-        let domain = &self.declared.as_ref().ok_or(ObjectError::Fixed)?.domain;
-        self.interpreter.change_objects(domain, removed, added)?;
-        Ok(self.timed.change_objects(domain, removed, added)?)
+    pub(super) fn change_interpreters(
+        &mut self,
+        removed: &[Name],
+        added: &[TypedName],
+    ) -> Result<(), ObjectError> {
+        self.interpreter.change_objects(&self.domain, removed, added)?;
+        Ok(self.timed.change_objects(&self.domain, removed, added)?)
     }
 
     fn new_robot(&self, declared: &Declared, object: &Object) -> Result<AddedRobot, ObjectError> {
@@ -326,7 +335,7 @@ impl Arbiter {
         }
         let numbers = self.state.values.len();
         self.state.values.retain(|term, _| !term.args.contains(&name));
-        self.numbers.forget(&name);
+        self.numbers.forget(|object| *object == name);
         self.hide_new_objects(&BTreeSet::new());
         self.watch_anew();
         let mut change = Change::default();
@@ -368,7 +377,10 @@ impl Arbiter {
         if declared.domain.constants.iter().any(|constant| constant.name == *name) {
             return Some("it is a constant of the domain".into());
         }
-        if declared.timing.literals.iter().any(|literal| literal.atom.args.contains(name)) {
+        if self.objects.book.objects.iter().any(|object| *name == object.as_str()) {
+            return Some("the row of a job has added it, and it is forgotten once that job has ended".into());
+        }
+        if self.timed.literals().iter().any(|literal| literal.atom.args.contains(name)) {
             return Some("a timed literal of the problem refers to it".into());
         }
         if let Some(why) = self.constraint_naming(name) {
@@ -425,7 +437,7 @@ impl Arbiter {
         self.events.grow(agents);
     }
 
-    fn objects_changed(&mut self, change: &Change, edit: Option<ObjectEdit>) {
+    pub(super) fn objects_changed(&mut self, change: &Change, edit: Option<ObjectEdit>) {
         self.objects.generation += 1;
         self.publisher.table.note_edit(edit, self.objects.generation, &self.facts);
         let deleted = change.deleted.clone();

@@ -63,6 +63,9 @@ impl Arbiter {
             }
         }
         let Some((id, state)) = report.attempt else { return };
+        if let Some(key) = self.step_of_share(agent, &id) {
+            return self.member_report(key, (agent, session), state);
+        }
         let first = self.steps_of(agent).find_map(|open| Some((open, open.begun.attempt.as_ref()?)));
         let Some((open, attempt)) = first.filter(|(_, attempt)| attempt.id == id) else { return };
         let is_new = match &state {
@@ -100,16 +103,27 @@ impl Arbiter {
         self.listen_at =
             self.now.after_us(LONGEST_LISTEN_PAUSE_US.min(LISTEN_PAUSE_US * self.open.len() as u64));
         let mut silent = Vec::new();
-        let attempts = self.open.iter().filter_map(|open| open.begun.attempt.as_ref());
-        for attempt in attempts.filter(|attempt| attempt.doubt.is_none()) {
-            if self.reported_at.entry(attempt.agent).or_insert(self.now).after_ms(SILENCE_MS) <= self.now {
-                silent.push(attempt.id.clone());
+        let now = self.now;
+        let mut is_silent = |agent| self.reported_at.entry(agent).or_insert(now).after_ms(SILENCE_MS) <= now;
+        let state =
+            || AttemptState::InDoubt(format!("the robot has been silent for {} s", SILENCE_MS / 1000));
+        for begun in self.open.iter().map(|open| &open.begun) {
+            let Some(Attempt { id, agent, doubt, .. }) = &begun.attempt else { continue };
+            if begun.crew.is_empty() && doubt.is_none() && is_silent(*agent) {
+                silent.push(Outside::Attempt { id: id.clone(), state: state() });
+            }
+            for member in
+                begun.crew.iter().filter(|it| it.state == AttemptState::Running && is_silent(it.agent))
+            {
+                silent.push(Outside::Member {
+                    id: id.clone(),
+                    agent: member.agent,
+                    session: None,
+                    state: state(),
+                });
             }
         }
-        for id in silent {
-            let reason = format!("the robot has been silent for {} s", SILENCE_MS / 1000);
-            self.accept(Outside::Attempt { id, state: AttemptState::InDoubt(reason) });
-        }
+        silent.into_iter().for_each(|input| self.accept(input));
     }
 
     /// Takes the time of an input. The time in which this process did not run, as on a suspended host, is nobody's silence.
@@ -137,20 +151,16 @@ impl Arbiter {
 
     pub(super) fn apply_outside(&mut self, recording: &Recording, input: Outside) {
         match input {
-            Outside::Attempt { id, state } => match (self.find_attempt(&id), state) {
-                (Ok(key), AttemptState::Running) => {
-                    self.change_attempts(self.open[key].begun.agent, |attempt| attempt.doubt = None);
+            Outside::Attempt { id, state } => {
+                if let Ok(key) = self.find_attempt(&id) {
+                    self.update_attempt(key, state);
                 }
-                (Ok(key), AttemptState::InDoubt(reason)) => {
-                    // The latest reason says what an operator has to do now.
-                    self.change_attempts(self.open[key].begun.agent, |attempt| {
-                        attempt.doubt.iter_mut().for_each(|known| known.clone_from(&reason));
-                    });
-                    self.doubt(key, reason);
+            }
+            Outside::Member { id, agent, session, state } => {
+                if let Ok(key) = self.find_attempt(&id) {
+                    self.update_member(key, (agent, session), state);
                 }
-                (Ok(key), AttemptState::Ended(ending)) => self.conclude(key, ending),
-                (Err(_), _) => {}
-            },
+            }
             Outside::Observed { agent, session, number, texts } => {
                 match self.place_in_observed(agent) {
                     Ok(at) => self.steps.observed[at] = (agent, session, number),
@@ -164,6 +174,7 @@ impl Arbiter {
             Outside::Readiness { agent, readiness } => drop(self.steps.readiness.insert(agent, readiness)),
             Outside::TimedLiteral => {
                 self.timed_literal();
+                self.steps.literals_passed += 1;
                 self.disturbed(None);
             }
             Outside::Intervention { number, what } => {
@@ -177,6 +188,21 @@ impl Arbiter {
         }
         self.proceed(recording);
         self.changed(recording);
+    }
+
+    pub(super) fn update_attempt(&mut self, key: StepKey, state: AttemptState) {
+        let agent = self.open[key].begun.agent;
+        match state {
+            AttemptState::Running => self.change_attempts(agent, |attempt| attempt.doubt = None),
+            AttemptState::InDoubt(reason) => {
+                // The latest reason says what an operator has to do now.
+                self.change_attempts(agent, |attempt| {
+                    attempt.doubt.iter_mut().for_each(|known| known.clone_from(&reason))
+                });
+                self.doubt(key, reason);
+            }
+            AttemptState::Ended(ending) => self.conclude(key, ending),
+        }
     }
 
     fn intervention(&mut self, what: OperatorInput) -> Result<(), Rejection> {
@@ -195,6 +221,7 @@ impl Arbiter {
             }
             OperatorInput::Add { object, facts } => self.add_object(object, &facts)?,
             OperatorInput::Remove { name } => self.remove_object(&name)?,
+            OperatorInput::Amend(amendment) => self.amend(*amendment)?,
             OperatorInput::AddRule { id, constraint, source, prohibitions } => {
                 self.add_rule(&id, &constraint, source, prohibitions)?;
                 self.disturbed(None);
@@ -258,6 +285,7 @@ impl Arbiter {
             }
         }
         let Some(attempt) = self.open.update(key, |begun| begun.attempt.take()) else { return };
+        self.open[key].begun.crew.clear();
         self.open[key].begun.observed = ending.observed;
         self.steps.disturbances += u64::from(attempt.doubt.is_some());
         match ending.failure {

@@ -196,7 +196,7 @@ impl Arbiter {
         recording: &Recording,
         agent: AgentId,
         request: &Request,
-        session: Option<Session>,
+        executors: (Option<Session>, &[AgentId]),
         lateness: Option<&str>,
     ) {
         if request.epoch != self.epoch {
@@ -228,7 +228,7 @@ impl Arbiter {
         } else if let Some(details) = lateness {
             Some((Cause::TooLate, details.to_owned()))
         } else {
-            self.try_to_begin(agent, request, session, is_doomed).err()
+            self.try_to_begin(agent, request, executors, is_doomed).err()
         };
         if let Some((cause, details)) = refusal {
             if is_doomed {
@@ -256,13 +256,13 @@ impl Arbiter {
         &mut self,
         agent: AgentId,
         request: &Request,
-        session: Option<Session>,
+        (session, crew): (Option<Session>, &[AgentId]),
         is_doomed: bool,
     ) -> Result<(), (Cause, String)> {
         if let Some(reason) = self.objection(agent, request, session) {
             return Err((Cause::NotAllowed, reason));
         }
-        self.begin(agent, request, session, is_doomed).map_err(|error| {
+        self.begin(agent, request, (session, crew), is_doomed).map_err(|error| {
             if let BeginError::Condition(broken) | BeginError::Invariant(broken) = &error
                 && let Some(missed) = self.missed_window(broken)
             {

@@ -148,12 +148,14 @@ impl Arbiter {
     pub(super) fn become_whole(&mut self, whole: Whole) -> Result<(), String> {
         if let Some(declared) = &self.declared {
             let interpreters = declared.interpreters(&whole.objects).map_err(|e| e.to_string())?;
-            whole.objects.removed.iter().for_each(|name| self.numbers.forget(&Name::new(name)));
+            let removed = BTreeSet::from_iter(whole.objects.removed.iter().map(Name::new));
+            self.numbers.forget(|name| removed.contains(name));
             let slots = whole.progress.len().min(declared.site.robot_slots.into());
             self.grow_roster(slots);
             self.interpreter = interpreters.flat;
             self.timed = interpreters.timed;
             self.adopt(whole.objects);
+            self.follow_book(&[], &[]).map_err(|e| e.to_string())?;
         }
         let agents = self.agents.len();
         let sizes = [whole.progress.len(), whole.closed.len(), whole.acks.len(), whole.judged.len()];

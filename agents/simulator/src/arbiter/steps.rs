@@ -60,10 +60,12 @@ impl Arbiter {
         &mut self,
         agent: AgentId,
         request: &Request,
-        session: Option<Session>,
+        (session, crew): (Option<Session>, &[AgentId]),
         is_doomed: bool,
     ) -> Result<(), BeginError> {
         let slot = request.slot;
+        // A simulated robot's step waits for its real partners.
+        let session = session.or((!crew.is_empty()).then_some(Session(0)));
         if !self.temporal && slot.is_none() && session.is_none() && !is_doomed {
             return self.apply_at_once(agent, request);
         }
@@ -102,6 +104,7 @@ impl Arbiter {
             repetitions: Vec::new(),
             is_doomed,
             stretch: self.stretch_of(request, (start, end)).filter(|_| action.is_durative()),
+            crew: self.call(crew),
         };
         trial::apply(&mut self.state, &change);
         self.note_pace(agent, request, start, end);

@@ -45,7 +45,7 @@ impl Arbiter {
         let awaited = request.waits.end.iter().filter_map(|awaited| match *awaited {
             Awaited::End(gate) => Some((gate.agent, self.epoch, StepIndex(gate.done.0.checked_sub(1)?))),
             Awaited::Earlier(position) => Some(self.earlier_steps().get(position)?.id()),
-            Awaited::Begin(_) | Awaited::Literal(_) => None,
+            Awaited::Begin(_) | Awaited::Literal(_) | Awaited::LiteralsUntil(_) => None,
         });
         let follows = awaited.filter(|id| self.open_step(*id).is_some()).collect();
         Some(Stretch { duration: end - start, own_end: end, resumes_at: start, follows })

@@ -60,7 +60,9 @@ impl Arbiter {
         for awaited in awaited.into_iter().filter(|&awaited| !self.has_happened(awaited)) {
             match awaited {
                 Awaited::Begin(gate) | Awaited::End(gate) => robots.insert(gate.agent),
-                Awaited::Literal(_) | Awaited::Earlier(_) => return Blocker::Time,
+                Awaited::Literal(_) | Awaited::LiteralsUntil(_) | Awaited::Earlier(_) => {
+                    return Blocker::Time;
+                }
             };
         }
         if robots.is_empty() { Blocker::Nothing } else { Blocker::Robots(robots) }
@@ -77,6 +79,7 @@ impl Arbiter {
                 self.is_open(gate) || self.steps_of(gate.agent).any(|open| is_it(open) && !open.is_in_doubt())
             }
             Awaited::Literal(index) => self.time_unit_us.is_none() || index < self.steps.literals,
+            Awaited::LiteralsUntil(time) => self.next_wall_literal().is_none_or(|next| next > time),
             // Only steps that keep to the clock wait for it.
             Awaited::Earlier(_) => true,
         }

@@ -3,7 +3,9 @@
 //! A frame grows with the team. So one frame shows all changes of a moment. A robot with
 //! an executor sleeps until it is told that a frame has news of its own steps.
 
-use lamma_protocol::status::{Attempt, Session};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+
+use lamma_protocol::status::{Attempt, Session, Share};
 use lamma_protocol::{AgentId, Epoch, Repeat, Status, StepIndex, Tick};
 
 /// With executors, the pause between two frames, in microseconds for each open step: several times what it
@@ -29,6 +31,8 @@ struct Summary {
     readiness: Option<(usize, bool)>,
     is_to_hold: bool,
     is_holding: bool,
+    /// A hash of its shares.
+    shares: u64,
 }
 
 /// What the cost of a frame depends on.
@@ -110,6 +114,12 @@ fn summaries(status: &Status, attempts: &[&Attempt], agents: usize) -> Vec<Summa
         summary.last = Some((attempt.epoch, attempt.step));
         summary.stopped += usize::from(attempt.stop);
         summary.in_doubt += usize::from(attempt.doubt.is_some());
+    }
+    for Share { attempt, stage, .. } in &status.shares {
+        if let Some(summary) = all.get_mut(attempt.agent.index()) {
+            let shown = (&attempt.id, stage, attempt.stop, attempt.doubt.is_some());
+            summary.shares ^= BuildHasherDefault::<DefaultHasher>::new().hash_one(shown);
+        }
     }
     for (agent, session, number) in &status.observed {
         if let Some(summary) = all.get_mut(agent.index()) {

@@ -64,7 +64,10 @@ impl Timetable<'_> {
                     .map(|time| Moment { planned: time, actual: time })
                     .or(past);
             }
-            Awaited::Literal(_) => return past,
+            Awaited::LiteralsUntil(time) if self.starts_early => {
+                return Some(Moment { planned: time, actual: time });
+            }
+            Awaited::Literal(_) | Awaited::LiteralsUntil(_) => return past,
             Awaited::Earlier(position) => {
                 let Some(step) = self.arbiter.earlier_steps().get(position) else { return past };
                 (step.id(), step.as_known_at(self.arbiter.opened_at()).end)

@@ -11,6 +11,8 @@ pub(crate) struct Policy {
     pub has_final_state: bool,
     /// Improvers shorten a plan, and each stage of planning is recorded.
     pub improves_plans: bool,
+    /// An owner's task is planned like a run's with arrivals: the plan does what fits.
+    pub plans_projects: bool,
     /// The mission's history has all steps since the start.
     pub keeps_history: bool,
     /// The time limit covers the whole run, and the arbiter's grant has a deadline. Otherwise only planning is limited.
@@ -32,6 +34,7 @@ impl Policy {
         plans_by_itself: true,
         has_final_state: true,
         improves_plans: true,
+        plans_projects: false,
         keeps_history: true,
         limits_execution: true,
         tells_supervisor: true,

@@ -204,7 +204,7 @@ impl WorldView {
                     |a: &Attempt| (a.epoch, a.agent, a.step.next()) == (frame.epoch(), gate.agent, gate.done);
                 frame.open(gate) || self.status.attempts.iter().any(is_it)
             }
-            Awaited::Literal(_) | Awaited::Earlier(_) => true,
+            Awaited::Literal(_) | Awaited::LiteralsUntil(_) | Awaited::Earlier(_) => true,
         };
         let is_due = |slot: Slot| match slot.flexible && self.status.has_executors || slot.rank == UNRANKED {
             true => step.waits.begin.iter().all(has_happened),

@@ -9,6 +9,7 @@ mod absence;
 mod arrivals;
 mod attempts;
 mod backlog;
+mod book;
 mod causes;
 mod conduct;
 mod constraints;
@@ -41,6 +42,7 @@ pub(crate) mod state;
 mod stopwatch;
 mod stored;
 pub mod tally;
+mod terms;
 mod withheld;
 pub mod work;
 
@@ -121,6 +123,8 @@ pub struct Coordinator {
     given_plan: Option<Arc<GivenPlan>>,
     interpreter: Interpreter,
     timing: Arc<Timing>,
+    /// Set once rows have changed the timing, the constraints and the relations.
+    unamended: Option<book::Unamended>,
     /// Built when it is first needed.
     timed: OnceLock<Option<TimedInterpreter>>,
     metric: Option<Metric>,
@@ -170,6 +174,7 @@ impl Coordinator {
             questions: None,
             given_plan: None,
             timing: Arc::default(),
+            unamended: None,
             timed: OnceLock::new(),
             metric: None,
             constraints: Arc::default(),

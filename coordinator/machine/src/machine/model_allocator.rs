@@ -105,7 +105,9 @@ impl Coordinator {
 
     /// Whether the next plan keeps to the robots that the model has named in its reading.
     pub(crate) fn follows_advice(&self) -> bool {
-        if self.config.rule != AllocationRule::AsAdvised || !self.fleet.policy.gives_result {
+        if self.fleet.policy.plans_projects && self.model.is_some() {
+            return false;
+        } else if self.config.rule != AllocationRule::AsAdvised || !self.fleet.policy.gives_result {
             return self.config.rule == AllocationRule::AsAdvised;
         }
         let (members, lost) = (&self.config.team.members, self.fleet.roster.lost());

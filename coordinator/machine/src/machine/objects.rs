@@ -44,6 +44,7 @@ impl Coordinator {
     }
 
     pub(super) fn follow_objects(&mut self) {
+        self.follow_book();
         let followed = match self.object_edits() {
             Some(edits) => self.edit_objects(edits),
             None => self.rebuild_team(),
@@ -65,9 +66,10 @@ impl Coordinator {
             own.name.as_str() == new.name && own.types.iter().map(Name::as_str).eq([new.object_type.as_str()])
         };
         let known = team.objects.get(followed.first_added..)?;
-        // Each change is one generation. So if there are as many more objects as generations, none has been removed.
-        let has_only_grown = changes.added.len() as u64 + self.objects.generation
-            == known.len() as u64 + changes.generation
+        // Without rows, each change is one generation. So if there are as many more objects as generations, none has been removed.
+        let has_only_grown = changes.book.serial == 0
+            && changes.added.len() as u64 + self.objects.generation
+                == known.len() as u64 + changes.generation
             && known
                 .last()
                 .is_none_or(|last| changes.added.get(known.len() - 1).is_some_and(|new| is_same(last, new)));

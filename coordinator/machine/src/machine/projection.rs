@@ -59,7 +59,9 @@ impl Coordinator {
             let gates =
                 step.gates.iter().map(|gate| (gate.agent.index(), gate.done)).chain([(*member, *index)]);
             let awaited = gates.filter_map(|(other, done)| ends[other][..done.index()].last().copied());
-            let is_timed = |awaited: &Awaited| matches!(awaited, Awaited::Literal(_) | Awaited::Earlier(_));
+            let is_timed = |awaited: &Awaited| {
+                matches!(awaited, Awaited::Literal(_) | Awaited::LiteralsUntil(_) | Awaited::Earlier(_))
+            };
             let keeps_time = index.index() == 0 || step.waits.begin.iter().any(is_timed);
             let expected = awaited.fold(if keeps_time { base + start } else { base }, f64::max) + duration;
             let real = ended.get(&(AgentId(*member as u16), self.mission.plan_epoch, *index));

@@ -214,6 +214,9 @@ pub(crate) struct MissionState {
     /// The number of the input that asks the arbiter for the truth.
     #[serde(skip)]
     pub reveal: Option<u64>,
+    /// What a standing team adds to the request for a project's round.
+    #[serde(skip)]
+    pub terms: Option<super::terms::Terms>,
     /// The plan of the epoch that is being closed.
     #[serde(skip)]
     pub closing: Option<TeamPlan>,
@@ -276,6 +279,7 @@ impl MissionState {
             ignores_preferences: false,
             sought: Vec::new(),
             reveal: None,
+            terms: None,
             closing: None,
         }
     }

@@ -199,7 +199,7 @@ impl JobIndex {
     }
 
     /// Where a fact is achieved, or where it puts its load. `None` unless the state's static facts allow exactly one place.
-    pub fn place<'s>(&self, fact: &'s GroundAtom, state: &'s WorldState) -> Option<&'s Name> {
+    pub fn place<'s>(&self, fact: &'s GroundAtom, facts: &'s BTreeSet<GroundAtom>) -> Option<&'s Name> {
         if let (Some(load), [one, other]) = (self.load(fact), &fact.args[..]) {
             return Some(if load == one { other } else { one });
         }
@@ -211,7 +211,7 @@ impl JobIndex {
                     Term::Variable(variable) => bound.get(variable).copied().cloned(),
                 };
                 let first = GroundAtom::new(atom.predicate.clone(), atom.args.iter().map_while(known));
-                let later = state.facts.range(&first..);
+                let later = facts.range(&first..);
                 let alike = later
                     .take_while(|it| it.predicate == first.predicate && it.args.starts_with(&first.args));
                 places.extend(alike.take(2).filter_map(|it| it.args.get(*position)));

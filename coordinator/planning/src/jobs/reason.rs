@@ -86,6 +86,14 @@ impl Reason {
 }
 
 impl Cause {
+    /// Whether the time for the job, or for one before it, has passed.
+    pub fn is_overdue(&self) -> bool {
+        match self {
+            Cause::Predecessor { cause, .. } => cause.is_overdue(),
+            cause => matches!(cause, Cause::Overdue { .. }),
+        }
+    }
+
     /// The lost robots that it names.
     pub fn lost_robots(&self) -> &[Name] {
         match self {

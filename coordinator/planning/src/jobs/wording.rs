@@ -198,7 +198,7 @@ impl Wording<'_> {
         if self.rounding.is_in_seconds { self.span(time) } else { format!("time {}", self.span(time)) }
     }
 
-    fn span(&self, time: f64) -> String {
+    pub fn span(&self, time: f64) -> String {
         self.exact_span(self.rounding.time(time))
     }
 

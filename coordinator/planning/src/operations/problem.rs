@@ -64,6 +64,8 @@ pub(crate) struct Frame {
     /// For each job: those that end before it starts, and what it is worth.
     pub order: Vec<Vec<JobId>>,
     pub worths: Vec<Worth>,
+    /// For each job: its priority, and when it is due.
+    pub urgencies: Vec<(i32, Option<Time>)>,
     /// In a project, in place of `turns`. For each job: those that a robot of it has to start first.
     pub follows: Vec<Vec<JobId>>,
     pub changeovers: Changeovers,
@@ -134,7 +136,8 @@ pub(super) fn translate<'a>(
         let (after, worth) = (frame.order[id].clone(), frame.worths[id]);
         let follows = frame.follows.get(id.0).cloned().unwrap_or_default();
         let (wait, ready) = wait_of(analysis, &goals[id]);
-        let mut job = schedule::Job { after, follows, wait, worth, recipes: Vec::new() };
+        let (priority, due) = frame.urgencies[id];
+        let mut job = schedule::Job { after, follows, wait, worth, priority, due, recipes: Vec::new() };
         let urgency = if worth == Worth::IMPLIED { 0.0 } else { urgency };
         let mut modes = Vec::new();
         for recipe in recipes {

@@ -145,7 +145,7 @@ fn allocate_and_improve<'a>(
         let mut sold = Sold { market, plan, report };
         if quick.is_some() {
             // Where steps continue, `resume` has tried the rest of the last plan already.
-            if !request.may_resume {
+            if !request.may_resume && !request.is_ranked() {
                 reinsertion::resume(&mut sold.market, &mut sold.report, &mut sold.plan, countdown);
             }
             if let Some(request) = replanning::request(asked, &sold, countdown) {
@@ -216,7 +216,7 @@ fn may_change(request: &Request) -> bool {
 /// A plan with a bound comes from joint search, which has improved it. So has replanning.
 fn is_to_be_improved(request: &Request, plan: &Plan) -> bool {
     let is_improved = plan.bound > 0.0 || request.replanning.is_some();
-    may_change(request) && request.improvement.is_some() && !is_improved
+    may_change(request) && request.improvement.is_some() && !is_improved && !request.is_ranked()
 }
 
 /// The plan after the improvers, without needless side effects.
@@ -224,7 +224,12 @@ async fn polish(market: &mut Market<'_>, report: &mut Report, mut plan: Plan, co
     let (request, model) = (market.request, market.model);
     // The improvers know a fixed goal, and would drop the steps that set a late load down.
     if is_to_be_improved(request, &plan) && report.passed_over().is_empty() {
+        // They would also drop a recharge that only keeps a reserve.
+        let safe = request.keeps_reserves().then(|| plan.clone());
         plan = improve(market, report, plan, countdown).await;
+        if let Some(safe) = safe.filter(|_| stranding(request, model, &plan, request.energy).is_some()) {
+            plan = safe;
+        }
     }
     if may_change(request)
         && let Some(replaced) = without_side_effects(&market.task, &plan)
@@ -335,7 +340,10 @@ fn log_first_plan(Sold { market, plan, report }: &Sold<'_>, timer: &StageTimer) 
 /// With thorough effort, the scheduler's plan for a small task has to beat that of the sequential auction.
 async fn with_second_opinion<'a>(attempts: &mut Attempts<'a>, sold: Sold<'a>) -> Sold<'a> {
     let request = attempts.request;
-    let is_wanted = request.effort == Effort::Thorough && attempts.is_small() && request.delays.is_empty();
+    let is_wanted = request.effort == Effort::Thorough
+        && attempts.is_small()
+        && request.delays.is_empty()
+        && !request.is_ranked();
     if !is_wanted || !sold.report.is_scheduled() {
         return sold;
     }

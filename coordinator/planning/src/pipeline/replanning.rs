@@ -69,7 +69,8 @@ pub(super) fn request(
     let is_free = market.model.minimises_makespan() && WORTHWHILE * plan.makespan() <= time_left(&asked.kept);
     // A new plan would be shorter only because it keeps a late load on board.
     let sets_loads_down = report.schedule.as_ref().is_some_and(|it| it.sets_loads_down);
-    if new.robots.is_empty() || !is_complete || is_searched || is_free || sets_loads_down {
+    if new.robots.is_empty() || !is_complete || is_searched || is_free || sets_loads_down || asked.is_ranked()
+    {
         return None;
     }
     let open =

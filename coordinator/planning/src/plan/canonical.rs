@@ -167,7 +167,7 @@ impl Numbering {
         for awaited in step.waits.begin.iter_mut().chain(&mut step.waits.end) {
             match awaited {
                 Awaited::Begin(gate) | Awaited::End(gate) => restore(gate),
-                Awaited::Literal(_) | Awaited::Earlier(_) => {}
+                Awaited::Literal(_) | Awaited::LiteralsUntil(_) | Awaited::Earlier(_) => {}
             }
         }
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, Effect, GroundAtom, Metric};
 use lamma_pddl::multi_agent::Part;
-use lamma_pddl::{Compiled, Formula, Name, TaskConstraints, Timing};
+use lamma_pddl::{Compiled, Formula, Name, TaskConstraints, Timing, Urgency};
 use lamma_planner::{GroundAct, MakespanLimits, Monitors, WorldState};
 use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
@@ -71,6 +71,8 @@ pub struct Request {
     pub routed: Vec<KeptStep>,
     /// In a run with arrivals: when each sub-goal has arrived, by its id.
     pub arrived: BTreeMap<String, f64>,
+    /// How urgent some sub-goals are, by their ids. The timing may say so of single facts too.
+    pub urgencies: BTreeMap<String, Urgency>,
     /// Without a metric, the sum of the times at which the jobs are done is minimised, and not the makespan.
     pub minimises_service: bool,
     /// The members that are late.
@@ -160,6 +162,7 @@ impl Request {
             kept: Vec::new(),
             routed: Vec::new(),
             arrived: BTreeMap::new(),
+            urgencies: BTreeMap::new(),
             minimises_service: false,
             delays: BTreeMap::new(),
             busy_for: BTreeMap::new(),
@@ -227,6 +230,11 @@ impl Request {
     /// Whether each robot has to keep the charge to reach a charger.
     pub(crate) fn keeps_reserves(&self) -> bool {
         self.is_online && self.sequel != Sequel::None
+    }
+
+    /// Whether some jobs have priorities or due times, which only the scheduler weighs.
+    pub(crate) fn is_ranked(&self) -> bool {
+        !self.urgencies.is_empty() || !self.timing.urgencies.is_empty()
     }
 
     /// Whether an earlier plan has been under way.

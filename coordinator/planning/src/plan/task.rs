@@ -113,7 +113,23 @@ impl<'a> DecomposedTask<'a> {
         let reward = (!self.model.rewards.is_empty())
             .then(|| self.model.rewards.get(&only_fact(&lot.goal)?))
             .flatten();
-        Worth { is_optional: lot.is_implied || reward.is_some(), reward: reward.copied().unwrap_or(0.0) }
+        Worth {
+            is_optional: lot.is_implied || reward.is_some(),
+            reward: reward.copied().unwrap_or(0.0),
+            precedence: 0.0,
+        }
+    }
+
+    pub(crate) fn urgency(&self, lot: &Lot) -> lamma_pddl::Urgency {
+        let Request { urgencies, timing, subgoals, .. } = self.request;
+        let mut urgency =
+            urgencies.get(&subgoals[lot.subgoal].id).filter(|_| !lot.is_implied).copied().unwrap_or_default();
+        for fact in
+            lot.goal.conjuncts().into_iter().filter(|_| !timing.urgencies.is_empty()).filter_map(only_fact)
+        {
+            urgency = urgency.and(timing.urgencies.get(&fact).copied().unwrap_or_default());
+        }
+        urgency
     }
 
     /// A member that a lot names and that cannot act.

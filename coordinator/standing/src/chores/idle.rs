@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_machine::machine::service::ServiceView;
+use lamma_machine::machine::service::{Activity, ServiceView};
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
@@ -122,6 +122,13 @@ fn idle_goal(
             }
             goal
         }
+        // The plan of a project brings its robots home.
+        None if cx.core.is_project()
+            && (missions.active_count() > 0
+                || !cx.progress.rest(agent).is_empty() && cx.core.activity().has_plan()) =>
+        {
+            return None;
+        }
         None if called_away.get(&agent) == Some(&missions.next_key()) => return None,
         None => place?.clone(),
     };
@@ -137,7 +144,8 @@ fn hand_out_idle_jobs(
     called_away: &mut CalledAway,
 ) -> Commands {
     let mut commands = Commands::default();
-    if !has_idle_jobs(cx) {
+    // A robot may be about to get work.
+    if !has_idle_jobs(cx) || cx.core.is_project() && cx.core.activity() == Activity::Planning {
         return commands;
     }
     let available = cx.core.roster().available();

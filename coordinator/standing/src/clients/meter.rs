@@ -218,6 +218,11 @@ impl Meter {
             window_ms,
             done,
             done_without_steps: count(State::Done, true),
+            late: missions
+                .events
+                .since(from_ms)
+                .filter(|it| matches!(it, EventKind::Mission { late: true, .. }))
+                .count(),
             failed: count(State::Failed, false),
             throughput_per_hour: (done as f64 * 3.6e8 / window_ms.max(1) as f64).round() / 1e2,
             waiting_ms: Times::of(newest.iter().filter_map(|mission| mission.first_step_ms)),

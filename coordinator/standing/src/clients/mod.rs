@@ -8,7 +8,8 @@ mod finished_work;
 mod gauges;
 mod interventions;
 mod meter;
-mod objects;
+pub(crate) mod objects;
+mod open_jobs;
 mod pauses;
 mod readings;
 mod requests;
@@ -19,6 +20,7 @@ mod rules;
 use dialogue::Dialogue;
 use interventions::Interventions;
 use meter::Meter;
+use open_jobs::OpenJobs;
 use pauses::Pauses;
 use readings::Readings;
 use restrictions::RestrictionRecord;
@@ -38,5 +40,6 @@ pub(super) struct Clients {
     readings: Readings,
     pub dialogue: Dialogue,
     pub meter: Meter,
+    pub open_jobs: OpenJobs,
     pub restrictions: RestrictionRecord,
 }

@@ -68,7 +68,7 @@ fn forget_robot(robots: &mut Robots, missions: &mut Missions, agent: AgentId) ->
 }
 
 /// Refuses to remove what a mission, a step or a robot needs.
-pub(super) fn may_remove(cx: &Context, missions: &Missions, text: &str) -> Result<(), Rejection> {
+pub(crate) fn may_remove(cx: &Context, missions: &Missions, text: &str) -> Result<(), Rejection> {
     let name = Name::new(text);
     let team = cx.core.team();
     let refuse = |why: String| Err(Rejection::BadRequest(format!("{text} cannot be removed: {why}")));

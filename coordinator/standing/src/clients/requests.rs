@@ -7,7 +7,7 @@ use lamma_machine::language::reference::ReadTurn;
 use lamma_machine::language::rule::{NoRule, RuleMeaning};
 use lamma_machine::machine::service::{Activity, Service};
 use lamma_pddl::Name;
-use lamma_protocol::message::{Object, OperatorInput};
+use lamma_protocol::message::{Amendment, Object, OperatorInput};
 use lamma_protocol::{AgentId, JobId, Tick};
 
 use super::Clients;
@@ -23,6 +23,7 @@ use crate::context::Context;
 use crate::dispatching::Dispatching;
 use crate::epochs::{Cause, Epochs};
 use crate::jobs::RECONSIDERING;
+use crate::lifecycle::booked::follow_book;
 use crate::lifecycle::goals::pending_removals;
 use crate::lifecycle::reallocation::reallocated;
 use crate::lifecycle::submission::look_up;
@@ -48,6 +49,16 @@ impl Clients {
         if let Some(answer) = self.serve(cx, missions, outbox, dispatching, ticket, request).transpose() {
             outbox.answer(ticket, answer);
         }
+    }
+
+    pub fn amend(
+        &mut self,
+        core: &mut Service,
+        epochs: &mut Epochs,
+        ticket: Ticket,
+        amendment: Box<Amendment>,
+    ) {
+        self.interventions.forward(core, epochs, Asker::Client(ticket), OperatorInput::Amend(amendment));
     }
 
     /// Whether a request cannot be answered before the arbiter has spoken.
@@ -76,6 +87,13 @@ impl Clients {
                 return look_up(missions, &id).map(Some);
             }
             Request::Status { id } => return self.status(cx, missions, dispatching, id.as_deref()).map(Some),
+            Request::Jobs => {
+                let jobs = Some(crate::lifecycle::jobs::table(&cx.core, &cx.progress, missions));
+                return Ok(Some(Answer { jobs, ..Answer::default() }));
+            }
+            Request::SubmitJobs(_) => {
+                return Err(Rejection::BadRequest("only a team on a site takes rows of jobs".into()));
+            }
             Request::Wait { id } => return look_up(missions, &id).map(Some),
             Request::Events { after } => {
                 return Ok(Some(Answer { events: missions.events.after(after)?, ..Answer::default() }));
@@ -248,7 +266,9 @@ impl Clients {
             };
             commands.append(ground_goals_again(cx, missions, before.is_none()));
             commands.carry_out(&mut cx.core, &mut cx.epochs);
+            cx.closures.ignore(cx.core.timed_predicates());
         }
+        follow_book(cx, missions).carry_out(&mut cx.core, &mut cx.epochs);
         for (asker, answer) in self.interventions.take_answers(&mut cx.core, missions) {
             match asker {
                 Asker::Client(ticket) => outbox.answer(ticket, answer),

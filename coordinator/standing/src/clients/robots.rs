@@ -128,6 +128,8 @@ fn robot_status(
         (RobotState::Joining, None)
     } else if robots.paused.contains(&agent) {
         (RobotState::Paused, None)
+    } else if roster.off_duty.contains(&agent) && attempt.is_some() {
+        (RobotState::Leaving, None)
     } else if roster.off_duty.contains(&agent) {
         (RobotState::OffDuty, robots.ranges.why_stranded(agent).map(String::from))
     } else if let Some(why) = roster.unavailable.get(&agent) {
@@ -223,8 +225,14 @@ pub(super) fn release_leavers(
         let mut own = vocabulary.loads(core, facts).into_iter().filter(|load| load.carrier == agent);
         own.any(|load| missions.naming(&load.object).any(Mission::competes))
     };
+    // A project's plan may last all day, so a real robot only ends its step. The next plan then goes without it.
     let is_done = |agent: &AgentId| {
-        !progress.has_work(missions, *agent) && !core.has_attempt(*agent) && !has_wanted_load(*agent)
+        let mut own = core.running_attempts().filter(|attempt| attempt.agent == *agent);
+        let is_needed = match core.is_project() && core.view().status().has_executors {
+            true => own.any(|attempt| core.job_index().handles_loads(&Name::new(&attempt.act.action))),
+            false => progress.has_work(missions, *agent) || core.has_attempt(*agent),
+        };
+        !is_needed && !has_wanted_load(*agent)
     };
     for agent in Vec::from_iter(robots.leaving.iter().copied().filter(is_done)) {
         robots.leaving.remove(&agent);

@@ -165,9 +165,6 @@ impl Dispatching {
         if !self.has_news {
             return true;
         }
-        if self.plan_together(core, epochs, missions) {
-            return !epochs.request(core, Cause::Admission);
-        }
         let is_alone = missions.active_count() == 1;
         if !is_alone && epochs.allows(core, Cause::Admission) && self.end_scheduled_plans(missions) {
             return !epochs.request(core, Cause::Admission);

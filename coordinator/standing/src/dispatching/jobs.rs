@@ -148,7 +148,7 @@ impl Dispatching {
         let needs_jobs = |mission: &&Mission| match mission.escalation.approach {
             Approach::Bids => true,
             Approach::PlannedWork => mission.prepared().is_some(),
-            Approach::Scheduled | Approach::WholePlan | Approach::Round | Approach::Together => false,
+            Approach::Scheduled | Approach::WholePlan | Approach::Round => false,
         };
         let most = most_missions(core).max(self.missions_for_idle_robots(core));
         let mut wanted = Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(most));
@@ -288,15 +288,7 @@ impl Dispatching {
                         commands.request_epoch(Cause::Admission);
                     }
                 }
-                None if is_current => {
-                    let had_bids = missions.is(key, |it| it.escalation.approach == Approach::Bids);
-                    self.escalate(cx, missions, key);
-                    missions.note(key, |it| {
-                        let own = &mut it.escalation;
-                        own.is_beyond_bids =
-                            had_bids && own.approach != Approach::Bids && !own.is_due_to_fault;
-                    });
-                }
+                None if is_current => self.escalate(cx, missions, key),
                 None => {}
             }
         }

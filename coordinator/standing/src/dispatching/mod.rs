@@ -18,7 +18,6 @@ mod invariants;
 mod jobs;
 mod review;
 mod situation;
-mod together;
 mod whole_plans;
 
 use std::collections::BTreeSet;
@@ -34,6 +33,7 @@ use lamma_rolling::{Committed, Kind, Outage, RollingPlan};
 use super::chores::SetDowns;
 use super::context::Context;
 use super::epochs::{Cause, Epochs};
+use super::lifecycle::left_out::has_new_chances;
 use super::lifecycle::outages::culprits;
 use super::lifecycle::stays::arriving_robots;
 use super::lifecycle::tidying::book;
@@ -141,7 +141,9 @@ impl Dispatching {
         // A team whose missions need rounds still has the dispatcher see to its batteries between them.
         let only_recharges = || {
             has_recharges
+                && !core.has_common_clock()
                 && !missions.open().any(Mission::is_active)
+                && !has_new_chances(core, missions)
                 && self.enquiries.refusal(core).is_none()
         };
         has_work
@@ -151,7 +153,9 @@ impl Dispatching {
 
     /// What keeps the dispatcher from the missions that are active now.
     pub(crate) fn why_rounds(&self, core: &ServiceView, missions: &Missions) -> Option<String> {
-        if let Some(why) = core.objection_to_dispatching().or_else(|| self.enquiries.refusal(core)) {
+        if core.is_project() {
+            return Some("the jobs have windows, shifts, order, tools, crews or rewards".into());
+        } else if let Some(why) = core.objection_to_dispatching().or_else(|| self.enquiries.refusal(core)) {
             return Some(why.into());
         }
         // A chore gets its round when no mission needs the team.

@@ -47,9 +47,11 @@ impl Circumstances {
         generation: &mut u64,
     ) -> Commands {
         let mut commands = Commands::default();
-        let roster = core.roster();
+        // A project's plans expect the timed literals.
+        let (roster, expected) =
+            (core.roster(), if core.is_project() { core.view().status().literals_passed } else { 0 });
         let present = Snapshot {
-            disturbances: core.view().status().disturbances,
+            disturbances: core.view().status().disturbances.saturating_sub(expected),
             available: [roster.available(), roster.available_channels()].concat(),
             in_doubt: roster.in_doubt.clone(),
             is_short_handed: robots.is_short_handed(core.roster()),

@@ -10,6 +10,7 @@ use lamma_planning::mission::result::OutcomeKind;
 use lamma_protocol::AgentId;
 
 use super::goals::{has_open_work, note_goal_facts};
+use super::jobs::rows_of;
 use super::loads::return_loads;
 use super::series::open_turn;
 use super::stays::{Stays, begin_stay};
@@ -85,9 +86,11 @@ fn complete(core: &ServiceView, missions: &mut Missions, key: Key) {
     }
     age(missions, key);
     let Some(mission) = missions.get(key) else { return };
-    let late = mission
-        .lateness(mission.age_ms(core.now()))
-        .map(|late| format!("done {late:.1} s after its deadline"));
+    let jobs = rows_of(core, mission, Some(None));
+    // The wall clock says nothing about a simulated project.
+    let late = mission.lateness(mission.age_ms(core.now())).filter(|_| !core.has_common_clock());
+    let late = late.map(|late| format!("done {late:.1} s after its deadline"));
+    let late = late.or_else(|| jobs.iter().find_map(|job| job.reason.clone()));
     let was_reached = mission.status.steps == Some(0) && !mission.has_begun();
     note_goal_facts(core, missions, key);
     if !was_reached {
@@ -95,7 +98,9 @@ fn complete(core: &ServiceView, missions: &mut Missions, key: Key) {
     }
     let idle = was_reached.then(|| "no steps were needed: its goal already held".to_owned());
     settle(core, missions, key, true);
-    missions.end(key, State::Done, OutcomeKind::Success, late.or(idle));
+    let outcome = if late.is_some() { OutcomeKind::GoalNotReached } else { OutcomeKind::Success };
+    missions.note(key, |mission| mission.status.jobs = jobs);
+    missions.end(key, State::Done, outcome, late.or(idle));
 }
 
 /// Repeats the renewal of the waiting `again` missions that share facts with `done`. If `done` was blocked for a while,
@@ -131,6 +136,7 @@ pub(crate) fn fail(
         missions.leftovers.setbacks.insert(agent, setback);
     }
     settle(core, missions, key, false);
+    missions.note(key, |mission| mission.status.jobs = rows_of(core, mission, Some(Some(&why))));
     let Some(mission) = missions.end(key, State::Failed, kind, Some(why)) else { return };
     if mission.has_begun() && !mission.is_chore() {
         let after_open_steps = core.state_after_open_steps().map(|state| state.facts);
@@ -198,14 +204,18 @@ pub(crate) fn wind_up(cx: &Context, missions: &mut Missions, mut commands: Comma
 fn end_withdrawn(core: &ServiceView, vocabulary: &Vocabulary, missions: &mut Missions, key: Key) {
     let Some(mission) = missions.get(key) else { return };
     // What its robots carry is known only from the world state.
-    let facts =
-        if mission.has_begun() && !mission.is_series() { core.view().state() } else { Some(BTreeSet::new()) };
+    let facts = match mission.has_begun() && !mission.is_series() {
+        true if core.is_busy() => core.expected_state().map(|state| state.facts),
+        true => core.view().state(),
+        false => Some(BTreeSet::new()),
+    };
     let Some(facts) = facts else { return };
     let (state, reason) = match mission.phase().reason() {
         Some(reason) => (State::Failed, reason.to_string()),
         None => (State::Cancelled, "cancelled on request".into()),
     };
     settle(core, missions, key, false);
+    missions.note(key, |mission| mission.status.jobs = rows_of(core, mission, Some(Some(&reason))));
     if let Some(mission) = missions.end(key, state, OutcomeKind::GaveUp, Some(reason)) {
         return_loads(core, vocabulary, missions, &mission, &facts);
     }

@@ -176,6 +176,7 @@ pub(crate) fn understand(
         mission.status.assumptions = understanding.assumptions.iter().map(Note::to_string).collect();
         mission.understanding = Some(understanding);
     });
+    super::jobs::list(core, missions, key);
     missions.apply(key, Event::Understood);
     note_goal_facts(core, missions, key);
     if let Err(why) = note_subjects(core, vocabulary, missions, key) {

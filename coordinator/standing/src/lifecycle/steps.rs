@@ -20,6 +20,7 @@ use lamma_rolling::{FailingStep, Outage, RollingPlan};
 use super::endings::fail;
 use super::followers::bind_followers;
 use super::full_batteries::{follow_refills, full_level, give_up_on_charge};
+use super::jobs::{note_ends, note_step};
 use super::stays::note_worker;
 use super::tidying::book;
 use super::verdicts::obstruct;
@@ -76,7 +77,10 @@ fn follow_ended_steps(
     for agent in progress.members() {
         let done = match core.view().frame() {
             Some(frame) if frame.epoch() == epoch => frame.progress(agent).index(),
-            Some(frame) if frame.epoch() == epoch.next() => frame.closed(agent).index(),
+            Some(frame) if frame.epoch() == epoch.next() => {
+                // A simulated step that continues is sure to end as planned.
+                frame.closed(agent).index() + usize::from(core.has_continuing_step(epoch, agent))
+            }
             _ => break,
         };
         let before = progress.set_done(agent, done);
@@ -88,6 +92,7 @@ fn follow_ended_steps(
             let is_restored = before.is_none() && progress.restored >= Some(epoch);
             if progress.count_end(agent, index) && !is_restored {
                 count(missions, &step);
+                note_step(core, progress, missions, &step, None);
             }
             credit(core, progress, missions, &step, agent);
             bind_followers(core, missions, &step);
@@ -138,6 +143,9 @@ fn credit(
             note_worker(progress, missions, key, agent);
         }
         add_worker(core, missions, key, agent);
+        for partner in core.robots_in(&step.act).iter().skip(1).filter_map(|name| core.team().member(name)) {
+            add_worker(core, missions, key, AgentId(partner as u16));
+        }
     }
 }
 
@@ -147,7 +155,10 @@ fn follow_attempts(core: &ServiceView, progress: &mut Progress, missions: &mut M
     let is_open = |id: &String| open.contains(id.as_str());
     // Ended attempts are dropped without a journal record: a restarted team drops them here again.
     for key in missions.keys(|mission| !mission.attempts.iter().all(is_open)) {
-        missions.note(key, |mission| mission.attempts.retain(is_open));
+        missions.note(key, |mission| {
+            mission.attempts.retain(is_open);
+            note_ends(core, mission);
+        });
         if !progress.is_dispatched() || !missions.is(key, Mission::is_running) {
             missions.touch();
         }
@@ -164,6 +175,7 @@ fn follow_attempts(core: &ServiceView, progress: &mut Progress, missions: &mut M
         if progress.count_begin(agent, index) {
             count(missions, &step);
         }
+        note_step(core, progress, missions, &step, Some(&id));
         credit(core, progress, missions, &step, agent);
         for &key in &step.owners {
             let add = |mission: &mut Mission| mission.attempts.extend([id.clone()]);

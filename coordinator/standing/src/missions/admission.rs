@@ -36,6 +36,8 @@ pub(crate) struct Room {
     /// So many may begin now. An executor's step may take any time, so a mission waits for a robot that is free or
     /// about to be, instead of being bound to a busy one.
     pub free_robots: usize,
+    /// Whether the planner weighs priorities itself, so that missions of all ranks are admitted together.
+    pub mixes_ranks: bool,
 }
 
 fn is_queued(mission: &Mission) -> bool {
@@ -157,7 +159,8 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
         }
         // An ordered mission leaves and rejoins the plan between its steps, which must not preempt the others each time.
         let rejoins = mission.has_begun() && mission.is_ordered();
-        let outranks = !rejoins && least_running.is_some_and(|least| mission.rank() > least);
+        let outranks =
+            !rejoins && !room.mixes_ranks && least_running.is_some_and(|least| mission.rank() > least);
         let needs_robot =
             !(outranks || mission.has_begun() || mission.status.submission.deadline_ms.is_some());
         let fit = mission.history.retry.fit();
@@ -169,19 +172,23 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
             why.clone()
         } else if unread.holds(&mission.status.submission.objective, &mission.subjects) {
             Reason::Unread
-        } else if tier.is_some_and(|tier| tier != mission.rank()) {
+        } else if !room.mixes_ranks && tier.is_some_and(|tier| tier != mission.rank()) {
             Reason::MoreUrgent
         } else if planned.len() >= room.capacity {
             Reason::Turn(room.capacity)
-        } else if let Some(other) = planned.iter().find(|other| other.bans() != mission.bans()) {
+        } else if let Some(other) = planned.first().filter(|other| other.bans() != mission.bans()) {
             barrier = Some(Reason::EarlierProhibitions);
             Reason::OtherProhibitions(other.id().into())
-        } else if let Some(other) = planned.iter().find(|other| other.stays() || mission.stays()) {
+        } else if let Some(other) = planned.first().filter(|other| other.stays() || mission.stays()) {
             // In a plan for both, a robot would go on to other work from where it is to stay.
             let alone = if mission.stays() { mission } else { other };
             barrier = Some(Reason::NeedsTeam(alone.id().into()));
             Reason::Incompatible(other.id().into())
-        } else if let Some(other) = planned.iter().find(|other| mission.behind.contains(&other.key)) {
+        } else if let Some(other) = planned
+            .iter()
+            .take_while(|_| !mission.behind.is_empty())
+            .find(|other| mission.behind.contains(&other.key))
+        {
             if fit == Fit::Alone {
                 barrier = Some(Reason::NeedsTeam(mission.id().into()));
             }
@@ -231,7 +238,7 @@ mod tests {
     use lamma_planning::mission::understand::MissionSpec;
 
     fn room(capacity: usize) -> Room {
-        Room { capacity, free_robots: usize::MAX }
+        Room { capacity, free_robots: usize::MAX, mixes_ranks: false }
     }
 
     fn add(missions: &mut Missions, subject: &str, priority: i32) -> Key {
@@ -266,7 +273,8 @@ mod tests {
         let mut missions = Missions::default();
         let [plain, rival, due] = ["a", "b", "b"].map(|subject| add(&mut missions, subject, 0));
         missions.edit(due, |mission| mission.status.submission.time_limit_ms = Some(5_000));
-        let admission = admit(&missions, Room { capacity: 8, free_robots: 1 }, &BTreeMap::new());
+        let admission =
+            admit(&missions, Room { capacity: 8, free_robots: 1, mixes_ranks: false }, &BTreeMap::new());
         assert_eq!(admission.admitted, [rival]);
         assert!(admission.held.contains(&(plain, Reason::FreeRobot)), "{admission:?}");
     }

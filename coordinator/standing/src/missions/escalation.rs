@@ -14,8 +14,6 @@ pub(crate) struct Escalation {
     pub tries: Tries,
     /// Its bids came to nothing while something was broken, and may serve it after the repair.
     pub is_due_to_fault: bool,
-    /// Its bids gave no jobs, although nothing was broken.
-    pub is_beyond_bids: bool,
     /// The robots that are free soonest have no plan for it.
     pub needs_any_robot: bool,
     /// The outages that a plan has run into. The next plan is made to do without them.

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use lamma_planning::mission::result::OutcomeKind;
 use lamma_protocol::Tick;
 
 use crate::api::{Event, EventKind, MissionStatus, Rejection, State};
@@ -31,7 +32,8 @@ impl EventLog {
         let (id, state) = (mission.submission.id.clone(), mission.state);
         let is_done = state == State::Done;
         let (steps, turns) = (mission.steps.filter(|_| is_done), mission.turns.filter(|_| state.is_final()));
-        self.push(EventKind::Mission { id, state, reason, steps, turns });
+        let late = is_done && mission.outcome == Some(OutcomeKind::GoalNotReached);
+        self.push(EventKind::Mission { id, state, reason, steps, turns, late });
     }
 
     pub(crate) fn has_new(&self) -> bool {

@@ -42,6 +42,8 @@ pub(crate) struct Untidy {
 
 #[derive(Debug, Default)]
 pub(crate) struct Leftovers {
+    /// The ids of the jobs of the book that have ended undone, each with its state.
+    pub undone: Vec<(String, crate::api::State)>,
     /// The robots whose job by the idle rule has no plan.
     pub setbacks: BTreeMap<AgentId, Setback>,
     /// The loads that robots still carry for missions that have ended, and that no mission takes back.

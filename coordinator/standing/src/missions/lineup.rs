@@ -24,7 +24,7 @@ impl Lineup {
             for (index, subgoal) in understanding.subgoals.iter().enumerate() {
                 lineup.push((mission.key, index));
                 subgoals.push(Subgoal {
-                    id: format!("{}/{}", mission.id(), subgoal.id),
+                    id: Lineup::id_of(mission, subgoal),
                     after: subgoal.after.iter().map(|before| before + offset).collect(),
                     ..subgoal.clone()
                 });
@@ -43,6 +43,15 @@ impl Lineup {
             extent: Extent::default(),
         };
         (Lineup(lineup), task, reached)
+    }
+
+    /// The id of a mission's sub-goal in the task.
+    pub fn id_of(mission: &Mission, subgoal: &Subgoal) -> String {
+        format!("{}/{}", mission.id(), subgoal.id)
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (Key, usize)> {
+        self.0.iter().copied()
     }
 
     pub fn owner(&self, subgoal: usize) -> Option<(Key, usize)> {

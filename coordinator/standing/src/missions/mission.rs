@@ -24,6 +24,7 @@ use super::phase::{Phase, Staying};
 use super::prepared::Prepared;
 use super::reason::Reason;
 use super::retry::Retry;
+use super::rows::Rows;
 use super::turns::Turns;
 use super::unread::Preview;
 use crate::api::{MissionStatus, State, Submission};
@@ -129,6 +130,7 @@ pub(crate) struct Mission {
     pub not_before: Option<f64>,
     /// What its steps have changed of the literals that are put back.
     pub ledger: Ledger,
+    pub jobs: Rows,
     pub escalation: Escalation,
     pub ageing: Ageing,
     pub history: History,
@@ -182,6 +184,8 @@ pub(crate) struct History {
     pub failed_allocations: Vec<String>,
     pub has_had_plan: bool,
     pub has_had_jobs: bool,
+    /// The time has passed for all its jobs that are left out.
+    pub is_overdue: bool,
     /// It is the return of a load, and has been unable to go on.
     pub is_guarded: bool,
     /// The robots that were in the way when it last stalled.
@@ -210,6 +214,8 @@ impl Mission {
             steps: Some(0),
             turns: None,
             tidy: None,
+            jobs: Vec::new(),
+            row: None,
         };
         Mission {
             key,
@@ -239,6 +245,7 @@ impl Mission {
             later_time: 0.0,
             not_before: None,
             ledger: Ledger::default(),
+            jobs: Rows::default(),
             escalation: Escalation::default(),
             ageing: Ageing::default(),
             history: History::default(),

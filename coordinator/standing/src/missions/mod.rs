@@ -12,6 +12,7 @@ pub(super) mod prepared;
 mod reason;
 mod record;
 pub(super) mod retry;
+pub(super) mod rows;
 mod store;
 mod turns;
 mod unread;

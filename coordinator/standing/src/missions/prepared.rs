@@ -47,7 +47,7 @@ fn awaited_steps(step: &Step) -> impl Iterator<Item = Gate> {
     let Waits { begin, end } = step.waits.clone();
     let overlapping = begin.into_iter().chain(end).filter_map(|awaited| match awaited {
         Awaited::Begin(gate) | Awaited::End(gate) => Some(gate),
-        Awaited::Literal(_) | Awaited::Earlier(_) => None,
+        Awaited::Literal(_) | Awaited::LiteralsUntil(_) | Awaited::Earlier(_) => None,
     });
     step.gates.iter().copied().chain(overlapping)
 }

@@ -14,6 +14,7 @@ use super::mission::{Ageing, Granted, History, Key, Mission};
 use super::phase::{Phase, Staying};
 use super::reason::Reason;
 use super::retry::{Journalled, Retry};
+use super::rows::Rows;
 use super::turns::Turns;
 use crate::api::{MissionStatus, State};
 
@@ -72,6 +73,8 @@ pub(crate) struct MissionRecord {
     tidy: Option<bool>,
     #[serde(default, skip_serializing_if = "Ledger::is_empty")]
     ledger: Ledger,
+    #[serde(default, skip_serializing_if = "Rows::is_empty")]
+    jobs: Rows,
 }
 
 fn is_zero(count: &u64) -> bool {
@@ -151,6 +154,7 @@ impl From<&Mission> for MissionRecord {
             is_unproved: matches!(mission.phase, Phase::Blocked { is_proved: false, .. }),
             tidy: mission.status.submission.tidy,
             ledger: mission.ledger.clone(),
+            jobs: mission.jobs.clone(),
         }
     }
 }
@@ -183,6 +187,7 @@ impl From<MissionRecord> for Mission {
             is_diverted: record.is_diverted,
             has_set_down: record.has_set_down,
             ledger: record.ledger,
+            jobs: record.jobs,
             ageing: Ageing { overtaken: record.overtaken, passed: 0, is_pressed: record.pressed },
             history: History {
                 retry: Retry::restored(Journalled {

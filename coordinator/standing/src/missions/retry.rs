@@ -2,7 +2,6 @@
 //! here reads the team. The `after_` methods count an event and return what follows from it.
 //!
 //! A dispatched mission climbs a ladder of *approaches*: bids, a planner's work, a whole plan ([`Approach::stronger`]).
-//! Missions that the dispatcher cannot take may first be planned [together](Approach::Together).
 //!
 //! | What has happened | What follows |
 //! |---|---|
@@ -15,7 +14,6 @@
 //! | a search has given up during a fault | it waits, and is [tried again](Retry::is_due) |
 //! | a search has used up its budget while others wait | it goes last, with twice the [budget](Overruns::budget_us) |
 //! | a round with it has found no plan | it is checked, and [admitted](Retry::fit) with fewer others; after [`MOST_FAILED_ROUNDS`], alone |
-//! | it was planned together with others, and that keeps failing | it climbs the ladder, and is [not planned together](Retry::may_be_planned_together) again |
 //! | its robot is still busy in a round | it is taken back, [`MOST_RELEASES`] times |
 //! | a step of it has failed | a new plan; it fails after [`MOST_FAILED_STEPS`], or after [`MOST_TRIES`] if it has no way round the step |
 
@@ -75,8 +73,6 @@ pub(crate) enum Approach {
     WholePlan,
     /// It has an order and has begun in a round, so it ends in one, even if the team could be dispatched by now.
     Round,
-    /// The dispatcher cannot take it, so it is planned with the others. The team plans in rounds while such a mission is open.
-    Together,
 }
 
 impl Approach {
@@ -89,7 +85,7 @@ impl Approach {
     }
 
     pub(crate) fn needs_round(self) -> bool {
-        matches!(self, Approach::Round | Approach::Together)
+        self == Approach::Round
     }
 
     /// The approach after this one has come to nothing. A whole plan is at once the best while no other robots drive.
@@ -99,7 +95,7 @@ impl Approach {
                 Some(Approach::PlannedWork)
             }
             Approach::Bids | Approach::Scheduled | Approach::PlannedWork => Some(Approach::WholePlan),
-            Approach::WholePlan | Approach::Round | Approach::Together => None,
+            Approach::WholePlan | Approach::Round => None,
         }
     }
 }
@@ -200,7 +196,6 @@ pub(crate) struct Retry {
     failed_steps: u32,
     /// How often in a row a plan that included it was not found.
     failed_rounds: u32,
-    has_failed_together: bool,
     overruns: Overruns,
     releases: u32,
     draining_plans: u32,
@@ -275,14 +270,6 @@ impl Retry {
 
     pub(crate) fn note_failed_round(&mut self) {
         self.failed_rounds += 1;
-    }
-
-    pub(crate) fn may_be_planned_together(&self) -> bool {
-        !self.has_failed_together
-    }
-
-    pub(crate) fn note_failure_together(&mut self) {
-        self.has_failed_together = true;
     }
 
     /// It has no plan even by itself. The other missions were not to blame, so it returns one by one and holds nobody back.

@@ -12,6 +12,8 @@ use lamma_pddl::Name;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::stages::PlanningStage;
+use lamma_protocol::message::BookedShift;
+use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
@@ -48,6 +50,9 @@ pub(crate) struct Changes {
     /// The `tidy` of the finished submissions, which a status omits. An answer queues such a submission again.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     tidy: Vec<(Key, bool)>,
+    /// The serial of the last book whose jobs have become missions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    book: Option<u64>,
 }
 
 fn tidy_flags<'a>(finished: impl IntoIterator<Item = &'a (Key, MissionStatus)>) -> Vec<(Key, bool)> {
@@ -71,12 +76,16 @@ pub(crate) struct Missions {
     revision: u64,
     unrestored: BTreeSet<String>,
     untidy: Vec<Untidy>,
+    book: u64,
+    /// The shifts of that book.
+    pub followed_shifts: BTreeMap<String, BookedShift<Time>>,
     /// What the journal lacks.
     edited: BTreeSet<Key>,
     ended: Vec<(Key, MissionStatus)>,
     forgotten: Vec<Key>,
     has_other_unrestored: bool,
     has_other_untidy: bool,
+    has_other_book: bool,
     /// Changes that clients and the record have not been told.
     news: Vec<MissionStatus>,
     pub events: EventLog,
@@ -211,6 +220,11 @@ impl Missions {
         &self.untidy
     }
 
+    /// The serial of the last book whose jobs have become missions.
+    pub(crate) fn followed_book(&self) -> u64 {
+        self.book
+    }
+
     pub fn revision(&self) -> u64 {
         self.revision
     }
@@ -233,6 +247,10 @@ impl Missions {
 impl Missions {
     pub(crate) fn set_now(&mut self, now: Tick) {
         self.now = now;
+    }
+
+    pub(crate) fn follow_book(&mut self, serial: u64) {
+        (self.book, self.has_other_book) = (serial, true);
     }
 
     /// Adds a mission in the phase [`Phase::Reading`].
@@ -428,6 +446,9 @@ impl Missions {
             let status =
                 MissionStatus { state, outcome: Some(outcome), reason, total_ms, ..mission.status.clone() };
             self.events.push_mission(&status);
+            if state != State::Done && status.row.is_some() {
+                self.leftovers.undone.push((status.submission.id.clone(), state));
+            }
             self.news.push(status.clone());
             self.ended.push((key, status.clone()));
             // Both changes go into one record of the journal, so that no turn is counted twice or not at all.
@@ -465,6 +486,7 @@ impl Missions {
             || self.events.has_new()
             || self.has_other_unrestored
             || self.has_other_untidy
+            || self.has_other_book
     }
 
     pub(crate) fn take_changes(&mut self) -> Changes {
@@ -476,6 +498,7 @@ impl Missions {
             forgotten: std::mem::take(&mut self.forgotten),
             unrestored: std::mem::take(&mut self.has_other_unrestored).then(|| self.unrestored.clone()),
             untidy: std::mem::take(&mut self.has_other_untidy).then(|| self.untidy.clone()),
+            book: std::mem::take(&mut self.has_other_book).then_some(self.book),
         }
     }
 
@@ -487,6 +510,7 @@ impl Missions {
             forgotten: Vec::new(),
             unrestored: Some(self.unrestored.clone()).filter(|facts| !facts.is_empty()),
             untidy: Some(self.untidy.clone()).filter(|untidy| !untidy.is_empty()),
+            book: Some(self.book).filter(|serial| *serial > 0),
         }
     }
 
@@ -498,6 +522,7 @@ impl Missions {
         if let Some(facts) = changes.unrestored {
             self.unrestored = facts;
         }
+        self.book = changes.book.unwrap_or(self.book);
         if let Some(untidy) = changes.untidy {
             self.untidy = untidy;
         }

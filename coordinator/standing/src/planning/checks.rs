@@ -22,6 +22,7 @@ use super::hindrances::lasting_hindrance;
 use crate::context::Context;
 use crate::dispatching::Dispatching;
 use crate::jobs::{CHECK, Check, StandingJob};
+use crate::lifecycle::left_out::is_left_out;
 use crate::lifecycle::verdicts::{Evidence, block, hindered, request_plan, return_to_bids, settle, verdict};
 use crate::missions::{Event, Key, Mission, Missions, Phase, Verdict};
 use crate::outbox::Outbox;
@@ -82,7 +83,8 @@ impl Checks {
             true => (true, i64::from(mission.key <= self.last_checked)),
             false => (false, -i64::from(mission.status.submission.priority)),
         };
-        let mission = missions.unusual(|it| it.phase().needs_check()).min_by_key(turn)?;
+        let mission =
+            missions.unusual(|it| it.phase().needs_check() && !is_left_out(&cx.core, it)).min_by_key(turn)?;
         // The loss or return of a robot changes the world state when the arbiter opens the next epoch.
         if !cx.core.has_granted_losses()
             || cx.core.activity() == Activity::Granting

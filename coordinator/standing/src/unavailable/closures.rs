@@ -65,6 +65,16 @@ impl Closures {
         Closures { predicates, ..Closures::default() }
     }
 
+    /// Takes note of further predicates that timed literals change.
+    pub(crate) fn ignore<'a>(&mut self, timed: impl Iterator<Item = &'a Name>) {
+        for predicate in timed {
+            if self.predicates.remove(predicate).is_some() {
+                self.facts.retain(|fact| fact.predicate != *predicate);
+                self.closed.retain(|literal| literal.atom.predicate != *predicate);
+            }
+        }
+    }
+
     /// Takes note of what has been observed since the last call. A fact about an object that no longer `exists` closes nothing.
     /// `changes_of` counts the changes among a predicate's facts.
     pub(crate) fn follow(

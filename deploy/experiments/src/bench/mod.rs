@@ -18,3 +18,4 @@ pub mod suite;
 pub mod table;
 pub mod task;
 pub mod variant;
+mod worlds;

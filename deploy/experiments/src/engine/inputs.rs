@@ -1,17 +1,14 @@
 //! The files that a study or a fault campaign reads. They are copied into its folder, so that another host can repeat
 //! it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
-use lamma_domains::records::records;
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
 use lamma_team::run::output::OutputFile;
 
-use crate::bench::suite::read_text;
-use crate::bench::task::world_of;
 use crate::result_log::unwritable;
 
 /// Limits that keep a wrong path, such as a home folder, from being copied.
@@ -119,26 +116,6 @@ impl Inputs {
             }
         }
         Ok(())
-    }
-
-    /// Adds the worlds that a task file names, beside its copy, and gives the paths of their copies.
-    pub(crate) fn add_worlds_of(&mut self, tasks: &Path, copy: &Path) -> Result<Vec<PathBuf>, Failure> {
-        let mut copies = Vec::new();
-        for world in BTreeSet::from_iter(records(&read_text(tasks)?).iter().filter_map(world_of)) {
-            let Some(relative) = below(&world) else {
-                return Err(Failure::bad_input(format!(
-                    "the world {} cannot be copied with {}: give it a relative path within that file's folder",
-                    world.display(),
-                    tasks.display()
-                )));
-            };
-            // Reading the tasks reports a world that is missing, with its line.
-            if tasks.with_file_name(&relative).is_dir() {
-                self.add_world(&tasks.with_file_name(&relative), &copy.with_file_name(&relative))?;
-                copies.push(copy.with_file_name(relative));
-            }
-        }
-        Ok(copies)
     }
 
     /// Each copy's path with its source.

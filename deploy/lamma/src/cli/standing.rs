@@ -119,11 +119,18 @@ pub struct ClientArgs {
 #[derive(Debug, Args)]
 pub struct SubmitArgs {
     /// The instruction, in plain English.
-    #[arg(required_unless_present = "goal", conflicts_with = "goal")]
+    #[arg(required_unless_present_any = ["goal", "jobs"], conflicts_with = "goal")]
     pub instruction: Option<String>,
     /// A PDDL goal instead of an instruction.
     #[arg(long)]
     pub goal: Option<String>,
+    /// Hand in jobs or shifts as rows of a site file, from a TOML, JSON or CSV file. Without a file, hand in the site's own
+    /// jobs.
+    #[arg(long, value_name = "FILE", conflicts_with_all = [
+        "instruction", "goal", "priority", "assume", "confirm", "no_confirm", "time_limit", "deadline", "after", "every",
+        "times", "stay", "TidyArgs",
+    ])]
+    pub jobs: Option<Option<PathBuf>>,
     /// Mission id. Submitting the same id and text again returns the existing mission; reusing the id with a different
     /// text is an error [default: random].
     #[arg(long)]
@@ -237,6 +244,9 @@ pub enum ClientCommand {
     Status {
         /// Show only this mission.
         id: Option<String>,
+        /// Show the table of jobs instead.
+        #[arg(long, conflicts_with = "id")]
+        jobs: bool,
         #[command(flatten)]
         client: ClientArgs,
     },

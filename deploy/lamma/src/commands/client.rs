@@ -14,7 +14,7 @@ use lamma_team::standing::{
 use lamma_team::text::plain;
 use serde_json::json;
 
-use super::answer;
+use super::{answer, jobs};
 use crate::cli::{ClientCommand, Format, RuleCommand, StepOutcome, SubmitArgs};
 use crate::out::{padded, print_line, say};
 
@@ -41,6 +41,10 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         &if format == Format::Text { WrittenNames::in_folder(team.path()) } else { WrittenNames::default() };
     let mut client = Client::new(team);
     let request = match command {
+        ClientCommand::Submit { mission: mission @ SubmitArgs { jobs: Some(_), .. }, .. } => {
+            return jobs::submit(&mut client, mission, format, names);
+        }
+        ClientCommand::Status { jobs: true, .. } => return jobs::list(&mut client, format, names),
         ClientCommand::Submit { mission, .. } => return submit(&mut client, mission, format, names),
         ClientCommand::Answer { id, answer, wait, .. } => {
             let mission = answer::send(&mut client, id, answer.join(" "))?;
@@ -252,6 +256,9 @@ fn describe_metrics(metrics: &Metrics) -> String {
     let window = if seconds < 120 { format!("{seconds} s") } else { format!("{} min", seconds / 60) };
     let mut lines =
         vec![format!("last {window}: {done} done ({throughput_per_hour:.1} per hour), {failed} failed")];
+    if metrics.late > 0 {
+        lines[0] += &format!(", {} late", metrics.late);
+    }
     if *done_without_steps > 0 {
         lines[0] += &format!(", {done_without_steps} done without needing any steps");
     }

@@ -24,6 +24,7 @@ pub mod fault;
 pub mod host;
 #[cfg_attr(not(feature = "http"), path = "without_http.rs")]
 mod http;
+mod jobs;
 #[cfg(feature = "layouts")]
 mod layout;
 pub mod list;

@@ -8,6 +8,7 @@ use serde_json::{Map, Value, json};
 use crate::endpoint::{last_said, model};
 use crate::jobs::{reason, row, rows, run, shipped, site};
 use crate::methods::TASK;
+use crate::team::Team;
 use crate::tools::{self, Folder, eventually, finish, output, pid_of, signal, start};
 
 const SOON: Duration = Duration::from_secs(120);
@@ -86,6 +87,16 @@ fn the_model_allocates_a_site_and_is_asked_as_the_recovery_policy_says() {
             assert_eq!(row(&result, "wash panel1")["robots"], json!(["bo"]));
         }
     }
+}
+
+#[test]
+fn a_standing_team_asks_the_model_about_the_rows_of_a_site() {
+    let folder = farm();
+    let (url, heard) = sensible(|_, _| Some(json!({"1": ["cy"], "2": ["cy"], "3": ["cy"]})));
+    let team = Team::up(&folder, &[&["--world", "w"], &asking(&url)[..]].concat());
+    let jobs = team.ok(&["submit", "--jobs", "--wait"])["jobs"].take();
+    let robots = Vec::from_iter(jobs.as_array().unwrap().iter().map(|job| &job["robots"]));
+    assert_eq!((robots, heard.said("robots").len()), (vec![&json!(["cy"]); 3], 1));
 }
 
 #[test]
@@ -252,9 +263,9 @@ fn a_baseline_is_asked_again_only_with_the_policy_replan() {
             "c.toml",
             &format!("tasks = 'tasks.jsonl'\noptions = {options}\nfaults = ['kill robot1 before 3']"),
         );
-        let shown = output(&folder, &["fault", "run", "c.toml", "--format", "json"]);
+        let shown = output(&folder, &["fault", "run", "c.toml", "--out", recovery, "--format", "json"]);
         let (text, said) = (String::from_utf8_lossy(&shown.stdout), heard.said("plan"));
-        assert_eq!(text.contains("\"verdict\":\"recovered\""), is_recovered, "{shown:?}");
+        assert_eq!(text.contains("\"outcome\":\"success\""), is_recovered, "{shown:?}");
         assert_eq!(said.iter().any(|it| it.contains("robot1 was lost at time 2")), is_recovered, "{said:?}");
     }
 }

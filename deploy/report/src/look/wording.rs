@@ -157,6 +157,7 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
         | Entry::Begin(_)
         | Entry::Map(_)
         | Entry::Metrics(_)
+        | Entry::OpenJobs { .. }
         | Entry::ReadBack { .. }
         | Entry::Restrictions { .. }
         | Entry::Room(_)

@@ -5,7 +5,7 @@
 
 use std::collections::HashMap;
 
-use lamma_protocol::record::{JobResult, JobState};
+use lamma_protocol::record::{Applied, JobResult, JobState};
 use lamma_team::account::{Kind, Spans, words};
 
 use super::run::Run;
@@ -62,10 +62,20 @@ fn of_literals(run: &Run) -> Vec<Progress<'_>> {
             achievers.entry(fact.to_lowercase()).or_default().push(index);
         }
     }
+    // The effects of a step that is still running are not in the log.
+    let mut begun: HashMap<String, Vec<&Applied>> = HashMap::new();
+    for step in all.iter().filter(|it| it.kind == Kind::Open && !run.history.is_move(&it.applied.action)) {
+        for arg in &step.applied.args {
+            begun.entry(arg.to_lowercase()).or_default().push(&step.applied);
+        }
+    }
     let mut jobs = Vec::new();
     for (goal, open) in run.facts.goals().filter(|(goal, _)| goal.positive) {
         let indices = achievers.get(&goal.fact.to_lowercase()).map_or(&[][..], Vec::as_slice);
-        let steps = Vec::from_iter(indices.iter().map(|&index| &all[index].applied));
+        let mut steps = Vec::from_iter(indices.iter().map(|&index| &all[index].applied));
+        steps.extend(
+            words(&goal.fact).1.first().and_then(|it| begun.get(&it.to_lowercase())).into_iter().flatten(),
+        );
         let times = steps.iter().flat_map(|step| [step.start, step.end]);
         let is_running = |time| steps.iter().any(|step| (step.start..step.end).contains(&time));
         jobs.push(Progress {

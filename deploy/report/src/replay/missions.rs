@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lamma_protocol::is_channel;
-use lamma_protocol::record::{Subtask, Understood};
+use lamma_protocol::record::{JobResult, JobState, Subtask, Understood};
 use lamma_team::account::Steps;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -13,6 +13,8 @@ use serde_json::{Value, json};
 /// Rows of the table, for missions that succeeded and for the others.
 const MOST_DONE: usize = 200;
 const MOST_OTHERS: usize = 5_000;
+/// Rows of the table of jobs for finished missions.
+const MOST_ENDED_JOBS: usize = 5_000;
 
 struct Mission {
     state: String,
@@ -21,6 +23,8 @@ struct Mission {
     t: u64,
     /// Its status as JSON text, which is smaller than a parsed value.
     status: String,
+    /// Once it has ended.
+    jobs: Vec<JobResult>,
 }
 
 #[derive(Default)]
@@ -29,6 +33,8 @@ pub(crate) struct Missions {
     open: usize,
     /// By id, which begins with that of the mission.
     subtasks: BTreeMap<String, Subtask>,
+    /// As the team has last written them. Some may have ended since.
+    pub open_jobs: Vec<JobResult>,
 }
 
 #[derive(Serialize)]
@@ -56,7 +62,10 @@ impl Missions {
         let (Some(id), Some(state)) = (status["id"].as_str(), status["state"].as_str()) else { return };
         let is_final = ["done", "failed", "cancelled"].contains(&state);
         let t = status["t"].as_u64().unwrap_or(0);
-        let mission = Mission { state: state.into(), is_final, t, status: status.to_string() };
+        let mut status = status.clone();
+        let jobs = status.as_object_mut().and_then(|keys| keys.remove("jobs"));
+        let jobs = jobs.and_then(|jobs| serde_json::from_value(jobs).ok()).unwrap_or_default();
+        let mission = Mission { state: state.into(), is_final, t, status: status.to_string(), jobs };
         let was_open = self.by_id.insert(id.into(), mission).is_some_and(|old| !old.is_final);
         self.open = self.open + usize::from(!is_final) - usize::from(was_open);
     }
@@ -68,7 +77,14 @@ impl Missions {
             let mission = id.rsplit_once('/').and_then(|(mission, _)| self.by_id.get(mission));
             mission.is_some_and(|mission| !mission.is_final)
         });
-        self.subtasks.extend(pursued.subtasks.into_iter().map(|subtask| (subtask.id.clone(), subtask)));
+        // The team's own chores, such as parking, are no missions.
+        let is_chore = |it: &Subtask| {
+            let mission = it.id.rsplit_once('/').map_or("", |(mission, _)| mission);
+            (mission.starts_with("idle/") || mission.starts_with("set-down/"))
+                && !self.by_id.contains_key(mission)
+        };
+        let ordered = pursued.subtasks.into_iter().filter(|subtask| !is_chore(subtask));
+        self.subtasks.extend(ordered.map(|subtask| (subtask.id.clone(), subtask)));
         Understood { subtasks: self.subtasks.values().cloned().collect(), ..Understood::default() }
     }
 
@@ -76,6 +92,24 @@ impl Missions {
     pub(crate) fn wanted_after(&mut self, status: &Value) -> Option<Understood> {
         let is_given_up = status["state"] == "cancelled" || status["state"] == "failed";
         is_given_up.then(|| self.wanted(Understood::default()))
+    }
+
+    /// The table of jobs: those that need attention, the open ones, and then the others from the newest.
+    pub(crate) fn jobs(&self) -> Vec<JobResult> {
+        let mut jobs = Vec::from_iter(self.by_id.values().flat_map(|mission| &mission.jobs));
+        let time = |job: &JobResult| job.end.or(job.deadline).or(job.arrived).unwrap_or(0.0);
+        jobs.sort_by(|one, other| time(other).total_cmp(&time(one)));
+        jobs.truncate(MOST_ENDED_JOBS);
+        let has_ended = |job: &JobResult| {
+            job.mission.as_ref().and_then(|id| self.by_id.get(id)).is_some_and(|it| it.is_final)
+        };
+        jobs.extend(self.open_jobs.iter().filter(|job| !has_ended(job)));
+        jobs.sort_by_key(|job| (job.reason.is_none(), job.state != JobState::Open));
+        jobs.into_iter().cloned().collect()
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.by_id.is_empty()
     }
 
     pub(crate) fn any_open(&self) -> bool {

@@ -119,6 +119,7 @@ impl Run {
                 self.restrictions.update(Moment { logical: now, wall_us: t }, restrictions.clone());
             }
             Entry::Mission(_) => self.mission(&line.json()?),
+            Entry::OpenJobs { jobs } => self.missions.open_jobs.clone_from(jobs),
             Entry::Stage(stage) => self.stage(line, stage),
             Entry::Awarded(_) | Entry::Model(_) | Entry::Deviation { .. } | Entry::Replanned { .. } => {
                 self.notes.add(line.kind(), || line.json());

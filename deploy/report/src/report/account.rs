@@ -27,8 +27,21 @@ const ACTIVITIES: [Activity; 6] = [
 ];
 
 /// The keys of a job's row that the page gets. A row lacks none: one that is left out is null.
-const JOB_KEYS: [&str; 10] =
-    ["name", "state", "robots", "place", "arrived", "start", "end", "deadline", "reward", "reason"];
+const JOB_KEYS: [&str; 13] = [
+    "name",
+    "state",
+    "robots",
+    "place",
+    "arrived",
+    "start",
+    "end",
+    "deadline",
+    "reward",
+    "reason",
+    "due",
+    "expected_end",
+    "mission",
+];
 
 #[derive(Serialize)]
 pub(super) struct ShownAccount {
@@ -86,7 +99,9 @@ fn job_row(job: &JobResult) -> [Value; JOB_KEYS.len()] {
     let row = json!(job);
     JOB_KEYS.map(|key| match key {
         "arrived" if job.state == JobState::Undiscovered => Value::Null,
-        "arrived" | "start" | "end" | "deadline" => json!(row[key].as_f64().map(Short)),
+        "arrived" | "start" | "end" | "deadline" | "due" | "expected_end" => {
+            json!(row[key].as_f64().map(Short))
+        }
         _ => row[key].clone(),
     })
 }

@@ -109,13 +109,17 @@ pub(super) struct Data<'a> {
 impl Data<'_> {
     pub fn of(replay: &Replay, version: Option<u64>) -> Data<'_> {
         let run = &replay.run;
-        let (account, running) = (RunAccount::of(&run.history), replay.is_running());
+        let (mut account, running) = (RunAccount::of(&run.history), replay.is_running());
         let analysis = Analysis::of(run, &account);
         let (acts, steps) = steps(run, &analysis, running);
         let (team, analysis) = (team(run, &account), findings(run, &analysis));
         let (from, length) = (Short(account.start), Short(account.end));
         let map = run.motion.as_ref().map(|motion| map(run, motion, &account.jobs));
         let has_job_times = are_timed(&account.jobs);
+        // With executors, these rows have real times, and the map has logical ones.
+        if !run.missions.is_empty() {
+            account.jobs = run.missions.jobs();
+        }
         let (account, events) = ShownAccount::of(account);
         let notes = run.notes.lines().into_iter().map(Cow::Borrowed);
         let changes = |samples: &[(f64, f64)]| samples.iter().any(|(_, value)| *value != samples[0].1);

@@ -7,6 +7,7 @@ use lamma_planning::mission::method::Steps;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Point, Trigger, Whom};
 use crate::manifest::is_standing;
+use crate::run::project::is_project;
 use crate::run::spec::RunSpec;
 
 /// The faults of a run, and the clock that they follow.
@@ -15,6 +16,8 @@ pub(crate) struct Clock<'a> {
     pub faults: Vec<Fault>,
     /// Executors and standing teams keep to the wall clock.
     is_simulated: bool,
+    /// It is a simulated standing team, which has the common logical clock if it plans a project.
+    is_simulated_team: bool,
     /// The sequencer brings about the faults [at steps](is_at_step).
     sequences_steps: bool,
 }
@@ -60,7 +63,9 @@ fn needs_logical_times(spec: &RunSpec) -> bool {
 impl<'a> Clock<'a> {
     pub fn of(spec: &'a RunSpec, folder: &Path) -> Result<Self, Failure> {
         let is_simulated = spec.executors.is_empty() && !spec.solve_only && !is_standing(folder);
-        let mut clock = Clock { spec, faults: spec.faults()?, is_simulated, sequences_steps: false };
+        let is_simulated_team = spec.executors.is_empty() && is_standing(folder);
+        let mut clock =
+            Clock { spec, faults: spec.faults()?, is_simulated, is_simulated_team, sequences_steps: false };
         // The sequencer cannot tell a robot that a fault on the wall clock has stopped from a slow one, so beside such a
         // fault it is used only where it is needed anyway.
         clock.sequences_steps = is_simulated
@@ -91,7 +96,7 @@ impl<'a> Clock<'a> {
     /// Whether anything can happen that a plan does not foresee, so that the team needs the common logical clock.
     pub(crate) fn has_timed_events(&self) -> Result<bool, Failure> {
         let spec = self.spec;
-        if needs_logical_times(spec) || self.sequences_steps {
+        if needs_logical_times(spec) || self.sequences_steps || self.is_simulated_team && is_project(spec)? {
             return Ok(true);
         }
         if !self.is_simulated {
@@ -106,6 +111,7 @@ impl<'a> Clock<'a> {
 
     pub(crate) fn sequencing(&self) -> Result<Sequencing, Failure> {
         Ok(match (self.has_timed_events()?, self.is_simulated) {
+            (true, _) if self.is_simulated_team => Sequencing::Continuing,
             (true, true) => Sequencing::Continuing,
             (true, false) => Sequencing::Halting,
             // Otherwise a robot whose process is quick would act on what another sees later in logical time.

@@ -41,7 +41,10 @@ impl<B: Bus> ScheduleTap<B> {
     fn flush(&mut self) {
         let Some(folder) = &self.folder else { return };
         for (epoch, schedule) in std::mem::take(&mut self.pending) {
-            self.written = Some(epoch);
+            // Only the open epoch's schedule is ever read.
+            if let Some(earlier) = self.written.replace(epoch) {
+                let _ = std::fs::remove_file(file(folder, earlier));
+            }
             let path = file(folder, epoch);
             if let Err(error) = std::fs::write(&path, serde_json::to_vec(&schedule).unwrap_or_default()) {
                 tracing::error!("cannot write {}: {error}", path.display());

@@ -8,7 +8,7 @@ use lamma_protocol::{AgentId, EQUIPMENT, channel_name, is_channel};
 use lamma_structure::actions::needs_no_robot;
 use lamma_structure::fillers;
 
-use super::spec::RunSpec;
+use super::spec::{RunSpec, stored_world};
 use super::world::WorldSource;
 use crate::error::Failure;
 
@@ -46,6 +46,25 @@ impl RunSpec {
         Ok(self)
     }
 
+    /// Gives a standing team on a site channels for the waits that later rows may have, unless it has some.
+    #[must_use]
+    pub(crate) fn with_channels_for_rows(mut self) -> RunSpec {
+        let is_needed = self.executors.is_empty()
+            && self
+                .source
+                .names()
+                .iter()
+                .all(|name| !is_channel(name) && !name.eq_ignore_ascii_case(EQUIPMENT));
+        if let WorldSource::Pddl(files) = &mut self.source
+            && is_needed
+            && stored_world::read(files)
+                .is_ok_and(|contents| is_amendable(&lamma_site::for_service(contents)))
+        {
+            files.agents.extend((1..=LEAST_CHANNELS).map(channel_name));
+        }
+        self
+    }
+
     /// The same run with robots that do all actions.
     #[must_use]
     pub fn without_equipment(mut self) -> RunSpec {
@@ -66,6 +85,13 @@ impl WorldSource {
     pub fn robot_names(&self) -> Vec<&str> {
         self.names().into_iter().filter(|name| !is_channel(name)).collect()
     }
+}
+
+fn is_amendable(contents: &stored_world::Contents) -> bool {
+    let settings = contents
+        .get(std::path::Path::new("world.toml"))
+        .and_then(|it| toml::from_slice::<toml::Table>(it).ok());
+    settings.is_some_and(|settings| settings.contains_key("is_amendable"))
 }
 
 /// One for each step without a robot that the types allow, within the limits.

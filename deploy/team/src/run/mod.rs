@@ -13,6 +13,7 @@ pub mod members;
 pub mod model_usage;
 pub mod output;
 pub mod plan_file;
+pub(crate) mod project;
 pub(crate) mod reading;
 pub mod spec;
 pub(crate) mod storage;

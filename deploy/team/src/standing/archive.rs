@@ -31,11 +31,14 @@ impl Archive {
         Ok(find(&self.read(id)?, id))
     }
 
-    /// Adds a mission unless it is there. One that has been answered ends again, and its last line counts.
+    /// Adds a mission unless it is there. One that has been answered, or whose job is repeated, ends again. Its last line counts.
     pub fn add(&self, mission: &MissionStatus) -> io::Result<()> {
         let id = &mission.submission.id;
         let known = self.read(id)?;
-        if find(&known, id).is_some_and(|last| last.state != State::NeedsClarification || last == *mission) {
+        let opened = |mission: &MissionStatus| mission.row.as_ref().map(|row| row.opened);
+        let is_final =
+            |last: &MissionStatus| last.state != State::NeedsClarification && opened(last) >= opened(mission);
+        if find(&known, id).is_some_and(|last| is_final(&last) || last == *mission) {
             return Ok(());
         }
         // A full disk may have left half a line.

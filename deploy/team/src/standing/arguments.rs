@@ -13,7 +13,7 @@ const MAX_INTEGER: i64 = (1 << 53) - 1;
 /// The most characters of an unknown key that a message repeats.
 const MAX_SHOWN_CHARS: usize = 64;
 
-/// The keys of a JSON object whose values are strings, integers, booleans or lists of strings.
+/// The keys of a JSON object whose values are strings, integers, booleans, lists of strings or objects.
 #[derive(Clone, Debug, Default)]
 pub struct Arguments {
     /// The schema of each key's value.
@@ -152,6 +152,7 @@ fn is_of_type(value: &Value, kind: &str, schema: &Value) -> bool {
     match kind {
         "string" => value.is_string(),
         "boolean" => value.is_boolean(),
+        "object" => value.is_object(),
         "integer" => (schema["minimum"].as_i64()..=schema["maximum"].as_i64()).contains(&value.as_i64()),
         "array" => value.is_array() && items(value).all(Value::is_string),
         _ => false,
@@ -163,6 +164,7 @@ fn in_words(kind: &str, schema: &Value) -> String {
         "boolean" => "true or false".into(),
         "integer" => format!("an integer from {} to {}", schema["minimum"], schema["maximum"]),
         "array" => "a list of strings".into(),
+        "object" => "an object".into(),
         other => format!("a {other}"),
     }
 }
@@ -206,7 +208,7 @@ mod tests {
             for (key, schema) in &arguments.properties {
                 let is_known = |kind: &str| match kind {
                     "array" => schema["items"]["type"] == "string",
-                    other => ["string", "boolean", "integer"].contains(&other),
+                    other => ["string", "boolean", "integer", "object"].contains(&other),
                 };
                 assert!(types(schema).count() > 0 && types(schema).all(is_known), "{kind}: {key}: {schema}");
             }

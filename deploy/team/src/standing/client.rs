@@ -10,7 +10,7 @@ use lamma_protocol::shell_word;
 use lamma_standing::{Answer, MissionStatus, Rejection, Request};
 
 use super::folder::TeamDir;
-use super::wire::{self, MAX_LINE, Reply};
+use super::wire::{self, Reply};
 use crate::error::Failure;
 use crate::exit;
 
@@ -73,8 +73,9 @@ impl Client {
     /// Sends a request and returns its answer.
     pub fn call(&mut self, request: &Request) -> Result<Answer, ClientError> {
         let line = wire::encode_request(request);
-        if line.len() > MAX_LINE {
-            return Err(wire::too_long().into());
+        let limit = wire::limit_of(&line);
+        if line.len() > limit {
+            return Err(wire::too_long(limit).into());
         }
         let mut start = Instant::now();
         loop {

@@ -58,6 +58,7 @@ pub fn coordinate(
     let present = Present::default();
     let decomposer = Decomposer::new(spec, team.path(), world, present.clone())?;
     let rules = Rules {
+        is_project: crate::run::project::is_project(spec)?,
         has_slow_model: spec.lm.is_served(),
         parallel_readings: parallel_readings(&spec.lm),
         reconsiders: spec.method.refinements > 0 && !matches!(*decomposer.world, World::Household(_)),

@@ -84,6 +84,7 @@ pub(super) fn adopt_world(
             spec.world()?;
             let contents =
                 stored_world::read(&files).map_err(|error| Failure::unreadable(origin(&files), &error))?;
+            let contents = lamma_site::for_service(contents);
             let note = match &stored {
                 Some(stored) => (*stored != contents).then(|| format!("the edits in {place} were applied")),
                 None => has_run.then(|| {

@@ -94,13 +94,13 @@ impl Manifest {
 
 impl TeamDir {
     /// Writes a new team into an empty run folder. The spec's own task is ignored.
-    pub fn create(run: &RunDir, mut spec: RunSpec, bus: Transport) -> Result<TeamDir, Failure> {
+    pub fn create(run: &RunDir, spec: RunSpec, bus: Transport) -> Result<TeamDir, Failure> {
         if bus == Transport::Inproc || (spec.workers.is_some() && bus != Transport::Iceoryx2) {
             return Err(Failure::bad_input(
                 "a standing team needs separate processes: use --bus iceoryx2, or --bus zenoh without --workers",
             ));
         }
-        let folder = run.path();
+        let (folder, mut spec) = (run.path(), spec.with_channels_for_rows());
         close_to_others(folder)?;
         spec.id = run.id().into();
         spec.lm.account = Some(ModelUsage::begin(folder));

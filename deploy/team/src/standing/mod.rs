@@ -26,6 +26,7 @@ mod present;
 mod resume;
 mod robots;
 mod rotation;
+mod rows;
 mod rules;
 mod server;
 mod stored;
@@ -39,18 +40,20 @@ pub use coordinator::coordinate;
 pub use folder::{HttpSettings, Hub, TeamDir, TlsFiles, replace_file_with_mode};
 pub use http::{http_settings, keep_http_settings};
 pub use hub::{hub, keep_hosts, transport};
+pub use lamma_planning::mission::result::{JobResult, JobState};
 pub use lamma_standing::{
-    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, Metrics, MissionStatus, Objective, Overload,
-    Pause, Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, Shares, State, Stay,
-    Submission, Times,
+    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, JobRows, Metrics, MissionStatus, Objective,
+    Overload, Pause, Receipt, Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText,
+    Shares, State, Stay, Submission, Times,
 };
 pub use permissions::recall_permissions;
 pub use present::{PresentWorld, write_present_world};
 pub use resume::amendment::{Amendment, amend, unchangeable};
 pub use resume::{Likeness, Resumption, has_real_robots_of, likeness, missions_left, prepare};
+pub use rows::rows_in;
 #[cfg(feature = "zenoh")]
 pub use supervisor::coordinate_by_hand;
 pub use supervisor::start;
 pub use supervisor::supervise;
 pub use wire::fresh_id;
-pub use wire::{MAX_LINE, fresh_rule_id, request_of};
+pub use wire::{MAX_LINE, MAX_ROWS_LINE, fresh_rule_id, request_of};

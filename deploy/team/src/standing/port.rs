@@ -23,6 +23,7 @@ use super::archive::Archive;
 use super::bulletin::SharedBulletin;
 use super::folder::TeamDir;
 use super::robots;
+use super::rows::RowsDesk;
 use super::server::{Call, serve};
 use super::wire::Reply;
 use crate::run::labels::WrittenNames;
@@ -54,6 +55,9 @@ pub(super) struct ControlPort {
     /// Clients that wait for the outcome of a mission.
     waiting: Vec<(String, oneshot::Sender<Reply>)>,
     archive: Archive,
+    rows: RowsDesk,
+    /// For the state machine's next input.
+    amendment: Option<StandingDone>,
     /// Finished missions that could not be archived yet. No mission is accepted meanwhile, which bounds them.
     unarchived: Vec<MissionStatus>,
     next_storage_poll: Instant,
@@ -73,6 +77,8 @@ impl ControlPort {
             roster_revision: None,
             is_overloaded: false,
             archive: Archive::open(team.path())?,
+            rows: RowsDesk::new(team.path()),
+            amendment: None,
             // The last process may have died between its journal and the archive.
             unarchived: machine.missions().filter(|mission| mission.state.is_final()).cloned().collect(),
             calls: serve(team.bind()?, waker.clone(), bulletin.clone())?,
@@ -158,10 +164,24 @@ impl ControlPort {
             Err(error) => error.to_string(),
             Ok(None) => self.storage_fault()?,
         };
+        Some(Err(self.not_stored(&why)))
+    }
+
+    fn not_stored(&self, why: &str) -> Rejection {
         let folder = self.team.path().display();
-        Some(Err(Rejection::Storage(format!(
+        Rejection::Storage(format!(
             "the mission was not accepted: {folder}: {why}; free some disk space and submit it again"
-        ))))
+        ))
+    }
+
+    fn take_rows(&mut self, machine: &Standing) {
+        let storage = self.storage_fault().map(|why| self.not_stored(&why));
+        self.next_ticket += 1;
+        let ticket = Ticket(self.next_ticket);
+        if let Some(amendment) = self.rows.next_amendment((machine, &self.archive, storage), ticket) {
+            self.amendment = Some(StandingDone::Amendment(ticket, amendment));
+            self.waker.get().into_iter().for_each(Waker::wake_by_ref);
+        }
     }
 
     fn answer(&mut self, (request, client): Call, reply: Reply) {
@@ -252,11 +272,19 @@ impl Port<Standing> for ControlPort {
     }
 
     fn receive(&mut self) -> Vec<(Node, StandingDone)> {
-        let mut inputs = Vec::new();
+        let mut inputs =
+            Vec::from_iter(self.amendment.take().map(|amendment| (Node::Coordinator, amendment)));
         // Only those that are there now: a client that is answered here may call again at once.
         for _ in 0..self.calls.len() {
             let Ok((mut request, client)) = self.calls.try_recv() else { break };
             self.resolve_names(&mut request);
+            if let Request::SubmitJobs(rows) = request {
+                self.rows.push(rows, client);
+                continue;
+            }
+            if let Request::Add { name, object_type, facts } = &mut request {
+                self.rows.complete(name, object_type, facts);
+            }
             // The socket has answered it from the bulletin.
             if matches!(request, Request::Status { .. }) && client.is_closed() {
                 continue;
@@ -289,11 +317,16 @@ impl Port<Standing> for ControlPort {
                     if let Some(call) = self.asked.remove(&ticket) {
                         has_other_team |= changes_team(&call.0);
                         self.answer(call, reply);
+                    } else {
+                        self.rows.answered(ticket, reply, machine);
                     }
                 }
                 Notice::Mission(mission) => self.changed(mission),
                 Notice::Step { robot, step } => self.stepped(robot, step),
             }
+        }
+        if self.rows.has_work() {
+            self.take_rows(machine);
         }
         self.follow_load(machine, has_other_team);
     }

@@ -105,6 +105,7 @@ pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<Prese
         let bytes = match name.to_string_lossy().to_lowercase().as_str() {
             "problem.pddl" => problem_text(&world, &present, &objects, &gone).into_bytes(),
             "world.toml" => settings_text(&bytes, &gone)?.into_bytes(),
+            lamma_site::KEPT_SITE_FILE => continue,
             path if path.starts_with("robots/") && gone.contains(&owner) => continue,
             // A domain. What is left of its constraints is in the problem.
             path => without_constraints(&Source::from_bytes(path, &bytes)).into_bytes(),
@@ -181,7 +182,8 @@ fn problem_text(world: &World, present: &Replayed, objects: &[TypedName], gone: 
         goal: Condition::TRUE,
         metric: None,
     };
-    let to_come = world.timing.literals.iter().filter(|literal| literal.time > status.time);
+    let timing = world.timing.with_windows(present.changes.book.literals());
+    let to_come = timing.literals.iter().filter(|literal| literal.time > status.time);
     let to_come = to_come.filter(|literal| !literal.atom.args.iter().any(|object| gone.contains(object)));
     let literals =
         to_come.map(|literal| TimedLiteral { time: literal.time - status.time, ..literal.clone() });

@@ -25,6 +25,7 @@ enum Subject {
     Epoch,
     Phase,
     Restrictions,
+    OpenJobs,
     Process(String),
     Mission(String),
 }
@@ -64,6 +65,7 @@ impl Summary {
             Entry::Epoch { .. } => keep(Subject::Epoch),
             Entry::Phase { .. } => keep(Subject::Phase),
             Entry::Restrictions { .. } => keep(Subject::Restrictions),
+            Entry::OpenJobs { .. } => keep(Subject::OpenJobs),
             Entry::Started { name, .. } => keep(Subject::Process(name)),
             Entry::Removed { name } => drop(self.lasting.remove(&Subject::Process(name))),
             Entry::Mission(status) => {

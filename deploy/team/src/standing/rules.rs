@@ -15,6 +15,7 @@ use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
 use lamma_planning::team::Team;
 use lamma_protocol::{MonitorRecord, Prohibition};
 use lamma_simulator::EditedWorld;
+use lamma_structure::actions::needs_no_robot;
 
 use super::coordinator::words_for;
 
@@ -35,8 +36,10 @@ impl<'a> Restatement<'a> {
         let (before, after) = (Team::of_world(old).domain, Team::of_world(task).domain);
         let mut changed = Vec::new();
         for action in &after.actions {
+            // The type of the robot that is lent to an action without one depends on the team.
+            let own = usize::from(needs_no_robot(action));
             let is_same = |old: &Action| {
-                (&old.name, &old.params) == (&action.name, &action.params)
+                (&old.name, old.params.get(own..)) == (&action.name, action.params.get(own..))
                     && facts_changed_by(old) == facts_changed_by(action)
             };
             if !before.actions.iter().any(is_same) {

@@ -93,11 +93,16 @@ async fn converse(stream: UnixStream, link: &Link) -> io::Result<()> {
         if timeout(IDLE_TIMEOUT, bounded.read_until(b'\n', &mut line)).await?? == 0 {
             return Ok(());
         }
-        let overlong = line.len() == MAX_LINE && !line.ends_with(b"\n");
+        let limit = if skipping || line.ends_with(b"\n") { MAX_LINE } else { wire::limit_of(&line) };
+        if limit > MAX_LINE {
+            let mut rest = (&mut stream).take((limit - line.len()) as u64);
+            timeout(IDLE_TIMEOUT, rest.read_until(b'\n', &mut line)).await??;
+        }
+        let overlong = line.len() == limit && !line.ends_with(b"\n");
         if std::mem::replace(&mut skipping, overlong) || (!overlong && line.trim_ascii().is_empty()) {
             continue;
         }
-        let reply = match if overlong { Err(wire::too_long()) } else { wire::decode_request(&line) } {
+        let reply = match if overlong { Err(wire::too_long(limit)) } else { wire::decode_request(&line) } {
             Ok(Request::Wait { id }) => {
                 match timeout(LONG_POLL, link.call(Request::Wait { id: id.clone() })).await {
                     Ok(reply) => reply?,

@@ -10,6 +10,8 @@ use serde_json::{Map, Value, from_value, json};
 const VERSION: u32 = 1;
 /// The longest request, with its line feed.
 pub const MAX_LINE: usize = 64 << 10;
+/// The same for `submit_jobs`, if that word is within the first [`MAX_LINE`] bytes.
+pub const MAX_ROWS_LINE: usize = 4 << 20;
 /// How long the answer to `wait` is held back.
 pub const LONG_POLL: Duration = Duration::from_secs(2);
 
@@ -55,8 +57,15 @@ pub fn encode_reply(reply: Reply) -> Vec<u8> {
     line(reply.map_or_else(Response::Error, Response::Ok))
 }
 
-pub fn too_long() -> Rejection {
-    Rejection::BadRequest(format!("a request can be at most {MAX_LINE} bytes long"))
+/// The longest line that begins like this one.
+pub fn limit_of(line: &[u8]) -> usize {
+    const TYPE: &[u8] = b"\"submit_jobs\"";
+    let has_rows = line[..line.len().min(MAX_LINE)].windows(TYPE.len()).any(|word| word == TYPE);
+    if has_rows { MAX_ROWS_LINE } else { MAX_LINE }
+}
+
+pub fn too_long(limit: usize) -> Rejection {
+    Rejection::BadRequest(format!("a request can be at most {limit} bytes long"))
 }
 
 fn malformed(error: serde_json::Error) -> Rejection {
@@ -70,7 +79,7 @@ pub fn decode_request(line: &[u8]) -> Result<Request, Rejection> {
     request_of(serde_json::from_slice(line).map_err(malformed)?)
 }
 
-/// The request with these keys. A mission or rule without an id gets a random one.
+/// The request with these keys. A mission, a rule or a set of rows without an id gets a random one.
 pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> {
     fields.retain(|_, value| !value.is_null());
     if let Some(version) = fields.get("version").filter(|version| **version != VERSION) {
@@ -91,6 +100,17 @@ pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> 
             ));
         }
         fields.entry("id").or_insert_with(|| fresh_rule_id().into());
+    }
+    if fields.get("type").is_some_and(|kind| kind == "submit_jobs") {
+        // Rows under another key would stand for the site's own jobs.
+        let keys = ["type", "version", "jobs", "robots", "again", "id", "origins"];
+        if let Some(key) = fields.keys().find(|key| !keys.contains(&key.as_str())) {
+            let key = String::from_iter(key.chars().take(64));
+            return Err(Rejection::BadRequest(format!(
+                "unknown key {key:?}; put the rows under `jobs` or `robots`"
+            )));
+        }
+        fields.entry("id").or_insert_with(|| fresh_id().into());
     }
     if let Some(number) = fields.get_mut("answer").filter(|answer| answer.is_number()) {
         *number = number.to_string().into();

@@ -29,6 +29,7 @@ use crate::inject::model::broken_model;
 use crate::permissions::Permissions;
 use crate::record::{Cause, recorded};
 use crate::run::model_usage::accounted;
+use crate::run::project::is_project;
 use crate::run::reading::at_start;
 use crate::run::spec::{Allocator, LmSpec, RunSpec};
 use crate::run::world::{World, WorldSource};
@@ -163,7 +164,7 @@ impl Reader {
         let allocates = spec.allocator == Allocator::Lm
             && spec.method.steps == Steps::Planned
             && spec.lm.spec != "offline"
-            && !is_standing(folder);
+            && (!is_standing(folder) || is_project(&spec).unwrap_or(false));
         // Outside the household, the model is asked once the robots have bid, since it cannot judge distances by itself.
         let advises = instruction.is_some()
             && (!allocates

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{Formula, metric};
-use crate::ast::{Condition, Metric};
+use super::{Constraint, Formula, IS_VIOLATED, metric};
+use crate::ast::{ArithmeticOp, Condition, Decimal, FunctionTerm, Metric, NumericExpr, Term};
 use crate::durative::{Moment, TimedDomain};
 use crate::name::Name;
 use crate::timing::{TimedProblem, Timing};
@@ -76,6 +76,27 @@ impl TaskConstraints {
             timed.problem.metric = all.metric_with([]);
         }
         Ok((all, timed))
+    }
+
+    /// Those of a task whose only preferences are these goals, each with what it costs to leave it out.
+    pub fn of_rewards(rewards: impl IntoIterator<Item = (Condition, f64)>) -> Self {
+        let (mut formulas, mut terms) = (Vec::new(), Vec::new());
+        for (goal, reward) in rewards {
+            let name = Name::new(goal.to_string().trim_matches(['(', ')']).replace(' ', "_"));
+            let count =
+                FunctionTerm { function: Name::new(IS_VIOLATED), args: vec![Term::Constant(name.clone())] };
+            let factors =
+                vec![NumericExpr::Number(Decimal(reward.to_string())), NumericExpr::Function(count)];
+            terms.push(NumericExpr::Operation(ArithmeticOp::Multiply, factors));
+            formulas.push(Formula::Preference(name, Box::new(Formula::Is(Constraint::AtEnd(goal)))));
+        }
+        let sum = if terms.len() > 1 {
+            Some(NumericExpr::Operation(ArithmeticOp::Add, terms))
+        } else {
+            terms.pop()
+        };
+        let metric = sum.map(|expression| Metric { minimize: true, expression });
+        TaskConstraints { formulas, in_actions: Vec::new(), metric }
     }
 
     /// Whether the task has nothing of PDDL 3.

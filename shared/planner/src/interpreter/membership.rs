@@ -73,6 +73,7 @@ impl Interpreter {
         added: &[TypedName],
     ) -> Result<(), InterpretError> {
         let added = Membership::of(&domain.types, &Vec::from_iter(added))?;
+        self.relations = domain.relations.clone();
         let constants = BTreeSet::from_iter(domain.constants.iter().map(|constant| &constant.name));
         let removed = BTreeSet::from_iter(removed.iter().filter(|name| !constants.contains(name)));
         let kinds =

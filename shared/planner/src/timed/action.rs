@@ -95,23 +95,29 @@ impl TimedInterpreter {
             .actions_of(domain)
             .map(|action| (action.name.clone(), declare(action, &mut parts)))
             .collect();
-        let mut literals = timing.literals.clone();
-        literals.sort_by(|a, b| a.time.total_cmp(&b.time));
         let effects = parts.actions.iter().flat_map(|action| action.effect.leaves());
         let written = effects.filter_map(|effect| match effect {
             Effect::Add(atom) | Effect::Delete(atom) => Some(&atom.predicate),
             _ => None,
         });
-        let changing =
-            written.chain(literals.iter().map(|literal| &literal.atom.predicate)).cloned().collect();
-        Ok(TimedInterpreter {
+        let changing = written.cloned().collect();
+        let mut timed = TimedInterpreter {
             interpreter: Interpreter::new(&parts, objects)?,
             schemas,
-            literals,
+            literals: Vec::new(),
             derived: domain.axioms.iter().map(|axiom| axiom.head.name.clone()).collect(),
             premises: domain.axioms.iter().flat_map(|axiom| symbols(&axiom.body)).cloned().collect(),
             changing,
-        })
+        };
+        timed.set_literals(timing.literals.clone());
+        Ok(timed)
+    }
+
+    /// Replaces the timed literals.
+    pub fn set_literals(&mut self, mut literals: Vec<TimedLiteral>) {
+        literals.sort_by(|a, b| a.time.total_cmp(&b.time));
+        self.changing.extend(literals.iter().map(|literal| literal.atom.predicate.clone()));
+        self.literals = literals;
     }
 
     /// See [`Interpreter::change_objects`].

@@ -8,7 +8,9 @@
 //! positional, so these types cannot use serde's `skip_serializing_if`, `flatten` or `tag`.
 
 mod answer;
+mod book;
 mod cause;
+mod object;
 pub(crate) mod operator;
 mod outcome;
 pub(crate) mod steps;
@@ -23,8 +25,10 @@ pub use crate::liveness::Liveness;
 use crate::look_ahead::Readiness;
 use crate::topic::Topic;
 pub use answer::{Answer, PackageReport, PlanResult, Report};
+pub use book::{Amendment, Book, BookedJob, BookedShift, Guard, When, Window};
 pub use cause::{Cause, FAILED};
-pub use operator::{AddedRobot, MAX_INTERVENTIONS, Object, ObjectChanges, ObjectEdit, OperatorInput};
+pub use object::Object;
+pub use operator::{AddedRobot, MAX_INTERVENTIONS, ObjectChanges, ObjectEdit, OperatorInput};
 pub use outcome::{Event, EventKind, Outcome};
 pub use steps::{Ack, Call, Directive, Order, Package, Refusal, Request, Share, Step, Verdict};
 

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+use super::book::{Amendment, Book};
+use super::object::Object;
 use crate::id::AgentId;
 use crate::prohibition::Prohibition;
 use crate::timing::Time;
@@ -78,15 +80,8 @@ pub enum OperatorInput {
         /// Corrections, applied afterwards.
         observed: Vec<String>,
     },
-}
-
-/// An object that the world's files do not declare.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Object {
-    /// Its name.
-    pub name: String,
-    /// Its PDDL type.
-    pub object_type: String,
+    /// Rows of jobs and shifts.
+    Amend(Box<Amendment>),
 }
 
 /// How the objects differ from those that the world's files declare.
@@ -100,6 +95,9 @@ pub struct ObjectChanges {
     pub added: Vec<Object>,
     /// The robots among them.
     pub robots: Vec<AddedRobot>,
+    /// What the rows of a site have changed.
+    #[serde(default)]
+    pub book: Box<Book>,
 }
 
 /// A change of an object that is no robot, and that the world's files do not declare.

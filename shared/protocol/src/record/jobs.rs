@@ -1,9 +1,10 @@
 //! What has become of each job of a run.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A row of a result's `jobs`. Times are logical.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct JobResult {
     /// Such as `treat victim3`.
     pub name: String,
@@ -20,11 +21,20 @@ pub struct JobResult {
     pub arrived: Option<f64>,
     pub deadline: Option<f64>,
     pub reward: Option<f64>,
-    /// Why it was not done.
+    /// Why it was not done, or how late it is.
     pub reason: Option<String>,
+    /// Its soft deadline.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub due: Option<f64>,
+    /// In a standing team: the id of its mission.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mission: Option<String>,
+    /// Of an open job: when the team's plan ends it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected_end: Option<f64>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum JobState {
     Done,
@@ -34,4 +44,6 @@ pub enum JobState {
     Skipped,
     /// The job that would have found it was not done.
     Undiscovered,
+    /// A standing team has yet to do it.
+    Open,
 }

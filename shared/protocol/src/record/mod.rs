@@ -202,6 +202,8 @@ pub enum Entry {
     Mission(ApiObject),
     /// A standing team's `Metrics`.
     Metrics(ApiObject),
+    /// The jobs of a standing team's open missions. Those of a finished mission are in its status.
+    OpenJobs { jobs: Vec<JobResult> },
     /// Everything that restricts a standing team now.
     Restrictions { restrictions: Vec<Restriction> },
     /// A kind of a later version.

@@ -59,13 +59,23 @@ pub(crate) fn needs_margins(problem: &Problem) -> bool {
     problem.spread > 0.0 && has_only_deadlines(problem) && model::Project::new(problem).is_ok()
 }
 
-fn has_only_deadlines(problem: &Problem) -> bool {
+/// Whether the search of a project ignores nothing of a problem.
+pub(crate) fn can_search(problem: &Problem) -> bool {
+    !has_costs(problem) && model::Project::new(problem).is_ok()
+}
+
+fn operations(problem: &Problem) -> impl Iterator<Item = &crate::Operation> {
     let subjobs = problem.jobs.iter().flat_map(|job| &job.recipes).flat_map(|recipe| &recipe.subjobs);
-    let operations = || subjobs.clone().flat_map(|subjob| &subjob.modes).flat_map(|mode| &mode.operations);
-    let legs = || problem.networks.iter().flat_map(|network| &network.legs);
-    operations().any(|operation| operation.latest < NEVER)
-        && operations().all(|operation| operation.cost == 0.0)
-        && legs().all(|leg| leg.cost == 0.0)
+    subjobs.flat_map(|subjob| &subjob.modes).flat_map(|mode| &mode.operations)
+}
+
+fn has_costs(problem: &Problem) -> bool {
+    let mut legs = problem.networks.iter().flat_map(|network| &network.legs);
+    operations(problem).any(|operation| operation.cost != 0.0) || legs.any(|leg| leg.cost != 0.0)
+}
+
+fn has_only_deadlines(problem: &Problem) -> bool {
+    operations(problem).any(|operation| operation.latest < NEVER) && !has_costs(problem)
 }
 
 /// Whether so many independent jobs are late in a first schedule that the choice among them is all that matters.

@@ -92,8 +92,8 @@ impl Outcome {
     }
 
     /// Less is better.
-    fn rank(&self) -> (usize, Time, f64) {
-        (self.loss.required, self.haste, self.loss.reward)
+    fn rank(&self) -> (f64, usize, Time, f64) {
+        (self.loss.precedence, self.loss.required, self.haste, self.loss.reward)
     }
 
     fn is_clearly_better(&self, project: &Project<'_>, other: &Outcome) -> bool {

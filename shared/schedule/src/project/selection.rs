@@ -95,9 +95,9 @@ impl Search<'_> {
         let jobs = &self.project.problem.jobs;
         let rewards: f64 = jobs.iter().map(|job| job.worth.reward).sum();
         let value = |worth: Worth| match (tier, worth.is_optional) {
-            (Tier::Required, is_optional) => f64::from(!is_optional),
+            (Tier::Required, is_optional) => f64::from(!is_optional) + worth.precedence,
             (Tier::All, true) => worth.reward,
-            (Tier::All, false) => 2.0 * rewards + 1.0,
+            (Tier::All, false) => (2.0 * rewards + 1.0) * (1.0 + worth.precedence),
         };
         let values = Vec::from_iter(jobs.iter().map(|job| value(job.worth)));
         let wanted = self.open_jobs().filter(|&job| values[job] > 0.0).collect();

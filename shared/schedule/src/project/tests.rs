@@ -154,7 +154,8 @@ fn overloaded(jobs: &[(Time, Option<f64>, &[usize])]) -> Vec<usize> {
     for (job, &(duration, reward, after)) in jobs.iter().enumerate() {
         let operation = Operation { latest: 100 - duration, ..Operation::at(Site(1), duration) };
         add(&mut problem, &[operation], &[&[0]], after);
-        problem.jobs[job].worth = Worth { is_optional: reward.is_some(), reward: reward.unwrap_or(0.0) };
+        problem.jobs[job].worth =
+            Worth { is_optional: reward.is_some(), reward: reward.unwrap_or(0.0), precedence: 0.0 };
     }
     let schedule = solved(&problem);
     check(&problem, &schedule);

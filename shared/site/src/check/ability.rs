@@ -15,7 +15,7 @@ type Able<'a> = Vec<(&'a Fleet<'a>, usize)>;
 /// from one to the other.
 type Relays = BTreeMap<(Vec<usize>, Level), Vec<usize>>;
 
-pub(super) fn check(site: &Site, network: &Network) -> Result<()> {
+pub(crate) fn check(site: &Site, network: &Network) -> Result<()> {
     let terrains = terrains(site, network);
     check_ends(site, &terrains)?;
     let mut groups = BTreeMap::new();

@@ -14,6 +14,8 @@ use crate::site::{Job, Site};
 const PER_SECOND: f64 = 1000.0;
 /// The extension on a site without a grain. It is less than a centimetre takes at 1 m/s.
 const FEW_GAPS: u64 = 9;
+/// The same in seconds, for a site whose jobs are not known yet.
+pub(crate) const SMALL_ALLOWANCE: f64 = FEW_GAPS as f64 / PER_SECOND;
 /// The most steps that a job adds to its own, without its moves: a wait, a change of tools and a recharge.
 const FURTHER_STEPS: u64 = 3;
 

@@ -10,6 +10,9 @@ use crate::error::{Result, suggest};
 use crate::names::{Label, pddl_name};
 use crate::site::{Job, Location, Object, Takes, Verb};
 
+/// As many as the scheduler tells apart.
+const MOST_PRIORITIES: usize = 32;
+
 /// The jobs under their verb's and object's indices.
 type Jobs = IndexMap<(usize, usize), Job>;
 /// Each object's label and, once a job has given it, its location with the name of that job.
@@ -22,6 +25,7 @@ pub(super) fn read(
     staff: &mut Staff<'_>,
 ) -> Result<(Vec<Object>, Vec<Job>)> {
     let (mut jobs, mut objects) = (Jobs::new(), Objects::new());
+    let mut priorities = std::collections::BTreeSet::new();
     for (label, row) in table.iter() {
         let (verb, object) = split(label)?;
         let verb = verbs.index_of(&verb)?;
@@ -35,7 +39,13 @@ pub(super) fn read(
         let mut job = new_job(label.clone(), verb, index, staff.takes(row, &verbs.get(verb).takes)?, verbs)?;
         job.by = staff.by(row)?.or(job.by);
         (job.earliest, job.deadline) = (row.positive_or_zero("earliest")?, row.positive("deadline")?);
-        job.reward = row.positive("reward")?;
+        (job.reward, job.due, job.priority) = (row.positive("reward")?, row.positive("due")?, priority(row)?);
+        if priorities.insert(job.priority) && priorities.len() > MOST_PRIORITIES {
+            return Err(row.error(format!(
+                "a site can have at most {MOST_PRIORITIES} different priorities: give jobs the same `priority`, or order \
+                 them with `after`"
+            )));
+        }
         if let Some(first) = jobs.insert((verb, index), job) {
             return Err(row.error(format!("this job is already on {}", first.label.at.seen_from(&label.at))));
         }
@@ -81,8 +91,16 @@ pub(super) fn read(
     Ok((objects, jobs.into_values().collect()))
 }
 
+fn priority(row: &Row) -> Result<i32> {
+    let priority = row.signed("priority")?.unwrap_or(0.0);
+    if priority.fract() != 0.0 || priority.abs() > f64::from(i32::MAX) {
+        return Err(row.error("`priority` must be a whole number, such as 1: a higher one goes first"));
+    }
+    Ok(priority as i32)
+}
+
 /// The verb and the object of a job's name.
-fn split(job: &Label) -> Result<(Label, Label)> {
+pub(crate) fn split(job: &Label) -> Result<(Label, Label)> {
     let Some((verb, object)) = job.text.split_once(char::is_whitespace) else {
         return Err(job.at.error(format!(
             "job `{}`: name a job by a verb and an object, such as \"wash panel1\"",
@@ -113,6 +131,8 @@ fn new_job(label: Label, verb: usize, object: usize, takes: Takes, verbs: &Verbs
         wait: verbs.get(verb).wait,
         earliest: None,
         deadline: None,
+        due: None,
+        priority: 0,
         reward: None,
         found_by: None,
         is_implied: false,

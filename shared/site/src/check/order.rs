@@ -11,16 +11,19 @@ use crate::site::Site;
 const ROUNDING: f64 = 1e-6;
 
 /// A job's earliest start and end, if robots needed no time to travel.
-pub(super) struct Span {
+pub(crate) struct Span {
     pub job: usize,
     pub start: f64,
     pub end: f64,
 }
 
 /// The jobs, each after its predecessors and its finder.
-pub(super) fn check(site: &mut Site) -> Result<Vec<Span>> {
+pub(crate) fn check(site: &mut Site) -> Result<Vec<Span>> {
     let after = site.predecessors();
-    drop_needless_waits(site, &after)?;
+    // A verb's `wait` concerns only its jobs that have predecessors.
+    for (job, firsts) in site.jobs.iter_mut().zip(&after) {
+        job.wait = job.wait.filter(|_| !firsts.is_empty());
+    }
     let mut before = after.clone();
     for (firsts, job) in before.iter_mut().zip(&site.jobs) {
         firsts.extend(job.found_by);
@@ -62,12 +65,11 @@ pub(super) fn check(site: &mut Site) -> Result<Vec<Span>> {
     Ok(spans)
 }
 
-/// A verb's `wait` concerns only its jobs that have predecessors.
-fn drop_needless_waits(site: &mut Site, after: &[Vec<usize>]) -> Result<()> {
+/// Refuses a verb's `wait` that concerns none of its jobs.
+pub(super) fn check_waits(site: &Site) -> Result<()> {
     let mut is_ordered = BTreeMap::new();
-    for (job, firsts) in site.jobs.iter_mut().zip(after) {
+    for (job, firsts) in site.jobs.iter().zip(site.predecessors()) {
         *is_ordered.entry(job.verb).or_insert(false) |= !firsts.is_empty();
-        job.wait = job.wait.filter(|_| !firsts.is_empty());
     }
     let mut unordered = is_ordered.into_iter().filter(|(_, is_ordered)| !is_ordered);
     match unordered.find(|&(verb, _)| site.verbs[verb].wait.is_some()) {

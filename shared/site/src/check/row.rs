@@ -10,11 +10,11 @@ use crate::read::{Entry, Node, Notation, Parsed, Quantity, Value, is_placeholder
 use crate::site::SHORTEST_STEP;
 
 /// The limits of every number. Within them, durations and sums keep their precision.
-pub(super) const LARGEST: f64 = 1e8;
-pub(super) const SMALLEST: f64 = 1e-3;
+pub(crate) const LARGEST: f64 = 1e8;
+pub(crate) const SMALLEST: f64 = 1e-3;
 
 /// A table whose keys have been checked.
-pub(super) struct Row {
+pub(crate) struct Row {
     /// How messages name the row, such as "robot `spot`".
     pub title: String,
     pub at: Origin,
@@ -63,6 +63,10 @@ impl Row {
 
     pub(crate) fn get(&self, key: &str) -> Option<&Node> {
         self.cells.iter().find(|(own, _)| *own == key).map(|(_, node)| node)
+    }
+
+    pub fn cells(&self) -> &[(&'static str, Node)] {
+        &self.cells
     }
 
     pub fn take(&mut self, key: &str) -> Option<Node> {

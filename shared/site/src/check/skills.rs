@@ -23,7 +23,8 @@ pub(super) fn comma_advice(key: &str, skill: &Label) -> String {
 
 /// The notes on unused skills. One that lists a needed skill between commas is refused.
 pub(super) fn check(site: &Site, kinds: &Table) -> Result<Vec<String>> {
-    let verbs = BTreeSet::from_iter(site.jobs.iter().map(|job| job.verb));
+    let mut verbs = BTreeSet::from_iter(site.jobs.iter().map(|job| job.verb));
+    verbs.extend((0..site.verbs.len()).filter(|_| site.jobs.is_empty()));
     let needed = BTreeSet::from_iter(verbs.iter().flat_map(|&verb| &site.verbs[verb].crew));
     let staffed = BTreeSet::from_iter(site.robots.iter().map(|robot| robot.kind));
     let mut notes = Vec::new();

@@ -11,7 +11,7 @@ use crate::names::Label;
 use crate::read::{Entry, Node, Sheet, Value, is_placeholder, read_table};
 
 /// What a table holds.
-pub(super) struct Schema {
+pub(crate) struct Schema {
     pub table: &'static str,
     /// What one row describes.
     pub noun: &'static str,
@@ -19,52 +19,52 @@ pub(super) struct Schema {
     pub most_rows: usize,
 }
 
-pub(super) const PLACES: Schema =
+pub(crate) const PLACES: Schema =
     Schema { table: "places", noun: "place", keys: &["x", "y", "lat", "lon"], most_rows: 10_000 };
-pub(super) const KINDS: Schema = Schema {
+pub(crate) const KINDS: Schema = Schema {
     table: "kinds",
     noun: "kind",
     keys: &["skills", "speed", "flies", "payload", "range", "recharge"],
     most_rows: 250,
 };
-pub(super) const ROBOTS: Schema =
+pub(crate) const ROBOTS: Schema =
     Schema { table: "robots", noun: "robot", keys: &["kind", "at", "end", "shift"], most_rows: 10_000 };
-pub(super) const TOOLS: Schema =
+pub(crate) const TOOLS: Schema =
     Schema { table: "tools", noun: "tool", keys: &["at", "takes"], most_rows: 250 };
-pub(super) const WORK: Schema = Schema {
+pub(crate) const WORK: Schema = Schema {
     table: "work",
     noun: "verb",
     keys: &["takes", "after", "wait", "crew", "needs", "by", "tool", "stations", "done", "also"],
     most_rows: 250,
 };
-pub(super) const JOBS: Schema = Schema {
+pub(crate) const JOBS: Schema = Schema {
     table: "jobs",
     noun: "job",
     keys: &[
-        "at", "takes", "after", "wait", "earliest", "deadline", "reward", "found_by", "by", "from", "to",
-        "weight",
+        "at", "takes", "after", "wait", "earliest", "deadline", "due", "priority", "reward", "found_by",
+        "by", "from", "to", "weight",
     ],
     most_rows: 100_000,
 };
 
 /// The keys at the top of a site file.
-pub(super) const TOP_KEYS: [&str; 10] =
+pub(crate) const TOP_KEYS: [&str; 10] =
     ["places", "kinds", "robots", "jobs", "work", "tools", "lanes", "chargers", "distances", "encoding"];
 
 /// The rows of a table, in the order of the file, under the keys of their names.
-pub(super) struct Table {
+pub(crate) struct Table {
     schema: &'static Schema,
     rows: IndexMap<String, (Label, Row)>,
 }
 
 /// The CSV file that a table's value names. Its path is relative to the site file.
-pub(super) fn csv_file(node: &Node) -> Option<PathBuf> {
+pub(crate) fn csv_file(node: &Node) -> Option<PathBuf> {
     let Value::Text(name) = &node.value else { return None };
     Some(node.at.file.parent().unwrap_or(Path::new("")).join(name.trim()))
 }
 
 /// As [`csv_file`], for a file that is about to be read.
-pub(super) fn existing_csv_file(node: &Node, table: &str) -> Result<Option<PathBuf>> {
+pub(crate) fn existing_csv_file(node: &Node, table: &str) -> Result<Option<PathBuf>> {
     match csv_file(node) {
         Some(file) if !file.is_file() => Err(node.at.error(format!(
             "`{table}` names the file {}, which does not exist; the path is relative to the site file",
@@ -75,10 +75,23 @@ pub(super) fn existing_csv_file(node: &Node, table: &str) -> Result<Option<PathB
 }
 
 impl Table {
+    pub fn new(schema: &'static Schema) -> Table {
+        Table { schema, rows: IndexMap::new() }
+    }
+
     pub fn take(top: &mut Row, schema: &'static Schema, encoding: &'static Encoding) -> Result<Table> {
-        let mut table = Table { schema, rows: IndexMap::new() };
-        let Some(node) = top.take(schema.table) else { return Ok(table) };
-        for Entry { key, node } in entries(node, schema, encoding)? {
+        let entries = top.take(schema.table).map(|node| entries(node, schema, encoding));
+        Table::of(schema, entries.transpose()?.unwrap_or_default())
+    }
+
+    /// `file` is only for messages.
+    pub fn of_csv(schema: &'static Schema, file: &Path, text: &str) -> Result<Table> {
+        Table::of(schema, csv_entries(file, text, schema)?)
+    }
+
+    fn of(schema: &'static Schema, entries: Vec<Entry>) -> Result<Table> {
+        let mut table = Table::new(schema);
+        for Entry { key, node } in entries {
             let label = Label::new(&key, &node.at)?;
             if is_misplaced(&label, &node) {
                 return Err(node.at.error(format!(
@@ -151,25 +164,31 @@ impl Table {
 }
 
 /// Treats `NA` and the like as empty cells, unless a table has a row of that name.
-pub(super) fn drop_placeholders(tables: [&mut Table; 6]) {
+pub(crate) fn drop_placeholders(tables: &mut [&mut Table]) {
     let labels = tables.iter().flat_map(|table| table.iter()).map(|(label, _)| label);
     let names =
         Vec::from_iter(labels.filter(|label| is_placeholder(&label.text)).map(|label| label.key.clone()));
-    for (_, row) in tables.into_iter().flat_map(|table| table.rows.values_mut()) {
+    for (_, row) in tables.iter_mut().flat_map(|table| table.rows.values_mut()) {
         row.drop_placeholders(&names);
     }
 }
 
+fn csv_entries(file: &Path, text: &str, schema: &Schema) -> Result<Vec<Entry>> {
+    let Some(sheet) = Sheet::with_keys(file, text, (&["name", "id"], 1), schema.most_rows)? else {
+        let (at, example) =
+            (Origin { file: file.into(), line: 1 }, format!("name,{}", schema.keys[..2].join(",")));
+        return Err(
+            at.error(format!("there is no `name` column: start the file with a header such as `{example}`"))
+        );
+    };
+    sheet.entries()
+}
+
 fn entries(node: Node, schema: &Schema, encoding: &'static Encoding) -> Result<Vec<Entry>> {
-    let Schema { table, keys, most_rows, .. } = schema;
+    let table = schema.table;
     match (existing_csv_file(&node, table)?, node.value) {
         (Some(file), _) => {
-            let (text, example) = (read_table(&file, encoding)?, format!("name,{}", keys[..2].join(",")));
-            let Some(sheet) = Sheet::with_keys(&file, &text, (&["name", "id"], 1), *most_rows)? else {
-                let at = Origin { file: file.into(), line: 1 };
-                return Err(at.error(format!("there is no `name` column: start the file with a header such as `{example}`")));
-            };
-            let entries = sheet.entries()?;
+            let entries = csv_entries(&file, &read_table(&file, encoding)?, schema)?;
             // A spreadsheet saves a letter that the code page lacks as a question mark.
             match entries.iter().find(|entry| encoding != UTF_8 && entry.key.contains('?')) {
                 Some(Entry { key, node }) => Err(node.at.error(format!(

@@ -34,6 +34,12 @@ impl Verbs {
         Ok(Verbs { listed: verbs.len(), verbs })
     }
 
+    /// Those of a site that has been checked.
+    pub fn known(verbs: &[Verb]) -> Verbs {
+        let verbs = IndexMap::from_iter(verbs.iter().map(|verb| (verb.label.key.clone(), verb.clone())));
+        Verbs { listed: verbs.len(), verbs }
+    }
+
     pub(crate) fn get(&self, index: usize) -> &Verb {
         &self.verbs[index]
     }
@@ -84,7 +90,7 @@ impl Verbs {
     }
 }
 
-fn plain_verb(label: &Label) -> Result<Verb> {
+pub(crate) fn plain_verb(label: &Label) -> Result<Verb> {
     let Label { text, key, at, .. } = label;
     if BUILT_IN.contains(&key.as_str()) {
         return Err(at.error(format!(

@@ -18,12 +18,12 @@ impl Quantity {
     /// What the numbers under a key measure.
     pub fn of(key: &str) -> Option<Quantity> {
         Some(match key {
-            "takes" | "wait" | "earliest" | "deadline" | "recharge" | "shift" => Quantity::Time,
+            "takes" | "wait" | "earliest" | "deadline" | "due" | "recharge" | "shift" => Quantity::Time,
             "x" | "y" | "range" | "distance" => Quantity::Length,
             "speed" => Quantity::Speed,
             "weight" | "payload" => Quantity::Weight,
             "lat" | "lon" => Quantity::Angle,
-            "reward" => Quantity::Points,
+            "reward" | "priority" => Quantity::Points,
             _ => return None,
         })
     }

@@ -17,23 +17,29 @@ pub(super) struct DurationWriter<'a> {
     pub objects: Vec<(&'a str, &'a Takes)>,
     /// The robots that have a skill for the action.
     pub robots: Vec<&'a Robot>,
+    /// The verb's own durations, if objects with other ones may be added later.
+    pub usual: Option<&'a Takes>,
 }
 
 impl DurationWriter<'_> {
     /// The expression for an action with these robot parameters.
     pub fn write(mut self, seats: &[String]) -> String {
-        let first = self.objects[0].1;
-        let is_common = self.objects.iter().all(|(_, takes)| *takes == first);
-        if is_common {
-            self.objects = vec![("", first)];
+        let first = self.objects.first().map(|(_, takes)| *takes).filter(|_| self.usual.is_none());
+        let common = first.filter(|first| self.objects.iter().all(|(_, takes)| takes == first));
+        if let Some(takes) = common {
+            self.objects = vec![("", takes)];
         }
-        if self.objects.iter().any(|(_, takes)| !takes.by_kind.is_empty()) {
+        if self.all_takes().any(|takes| !takes.by_kind.is_empty()) {
             return match seats {
                 [only] => self.function_of_robot("time", |takes, robot| takes.or_longest(robot.kind))(only),
                 _ => self.of_slowest(seats),
             };
         }
-        if is_common { first.longest().to_string() } else { self.function("time", Takes::longest) }
+        self.function("time", Takes::longest)
+    }
+
+    fn all_takes(&self) -> impl Iterator<Item = &Takes> {
+        self.objects.iter().map(|(_, takes)| *takes).chain(self.usual)
     }
 
     /// PDDL has no maximum. The duration is that of the slowest kind, less the gain from each pace to the next faster one
@@ -44,7 +50,7 @@ impl DurationWriter<'_> {
             let all = BTreeSet::from_iter(takes.all().map(f64::to_bits));
             Vec::from_iter(all.into_iter().rev().map(f64::from_bits))
         };
-        let levels = self.objects.iter().map(|(_, takes)| paces(takes).len()).max().unwrap_or(1);
+        let levels = self.all_takes().map(|takes| paces(takes).len()).max().unwrap_or(1);
         let longest = self.function("time", Takes::longest);
         let mut gains = Vec::new();
         for level in 1..levels {
@@ -62,7 +68,7 @@ impl DurationWriter<'_> {
     }
 
     fn depends_on_object(&self) -> bool {
-        !self.objects[0].0.is_empty()
+        self.objects.first().is_none_or(|(object, _)| !object.is_empty())
     }
 
     /// A term for a value of the object, or the number itself if all objects share it.

@@ -1,4 +1,4 @@
-//! Writes the files of a site's world, with only the features that the site uses.
+//! Writes the files of a site's world, with only the features that the site uses. A standing team's has those of a [`Form`].
 
 mod durations;
 mod goal;
@@ -18,11 +18,54 @@ use lamma_pddl::source::MAX_SOURCE_BYTES;
 use lamma_world::domain_files;
 
 use self::pddl::{Goal, Pddl};
-use self::symbols::Symbols;
+pub(crate) use self::symbols::Symbols;
 use self::work::WorkWriter;
+pub(crate) use self::work::result;
 use crate::moves::Network;
-use crate::names::{Label, Namer};
+use crate::names::Label;
 use crate::site::Site;
+
+/// A team on a site with more verbs takes `after` only between those that the site's own jobs order.
+const MOST_VERBS_IN_ANY_ORDER: usize = 16;
+
+/// What a standing team's world has beyond the needs of the site's own jobs, since a domain cannot change while the team is up.
+/// It always has every verb and tool.
+#[derive(Clone)]
+pub(crate) struct Form {
+    /// Whether any job may have a window, an order, a wait and a `by`, and any robot a shift.
+    pub is_general: bool,
+    /// For each verb: whether the site's own jobs have it.
+    pub is_used: Vec<bool>,
+    /// The number of the site's own objects. They come first.
+    pub declared: usize,
+    /// From this index on, objects have no job, and each verb with a usual duration applies to them.
+    pub first_jobless: usize,
+}
+
+impl Form {
+    fn has_any_order(&self) -> bool {
+        self.is_general && self.is_used.len() <= MOST_VERBS_IN_ANY_ORDER
+    }
+}
+
+/// The part of a world that its jobs decide.
+pub(crate) struct Work {
+    /// The declarations and the actions.
+    pub domain: String,
+    /// The initial facts and assignments.
+    pub init: BTreeSet<String>,
+    pub symbols: Symbols,
+}
+
+/// `None` if it is too large.
+pub(crate) fn work(site: &Site, mut symbols: Symbols, form: &Form) -> Option<Work> {
+    let mut pddl = Pddl::default();
+    // Otherwise the first job would make a difference to the domain.
+    pddl.require(&[":timed-initial-literals"]);
+    WorkWriter::write(&mut pddl, site, &mut symbols, Some(form));
+    let init = pddl.init().map(|item| symbols.with_own_names(item.clone())).collect();
+    (!pddl.is_too_large()).then(|| Work { domain: pddl.domain(&[], &[]), init, symbols })
+}
 
 /// The tools that some job needs.
 pub(crate) fn used_tools(site: &Site) -> BTreeSet<usize> {
@@ -33,18 +76,24 @@ pub(crate) fn used_tools(site: &Site) -> BTreeSet<usize> {
 pub(crate) fn files(
     site: &Site,
     network: &Network,
-    namer: Namer,
+    mut symbols: Symbols,
+    form: Option<&Form>,
     folder: &Path,
 ) -> Option<Vec<(&'static str, String)>> {
-    let (mut pddl, mut symbols) = (Pddl::default(), Symbols::of(site, namer));
+    let mut pddl = Pddl::default();
     pddl.require(&[":typing", ":durative-actions", ":fluents"]);
+    pddl.has_shifts =
+        form.is_some_and(|form| form.is_general) || site.robots.iter().any(|it| it.shift.is_some());
     travel::write_travel(&mut pddl, site, network);
-    let tools = used_tools(site);
+    let tools = match form {
+        Some(_) => site.verbs.iter().filter_map(|verb| verb.tool).collect(),
+        None => used_tools(site),
+    };
     if !tools.is_empty() {
         symbols.types.push(("tool".into(), "object".into()));
         travel::write_tools(&mut pddl, site, &tools);
     }
-    WorkWriter::write(&mut pddl, site, &mut symbols);
+    WorkWriter::write(&mut pddl, site, &mut symbols, form);
     let goal = Goal::of(site, &symbols);
     if !goal.penalties.is_empty() {
         pddl.require(&[":preferences"]);
@@ -65,7 +114,7 @@ pub(crate) fn files(
     let types = symbols.types.iter().map(|(name, parent)| (symbols.own(name).to_owned(), parent.clone()));
     let domain = symbols.with_own_names(pddl.domain(&Vec::from_iter(types), &objects));
     let problem = symbols.with_own_names(pddl.problem(&objects, &goal));
-    let settings = settings::settings(site, network, &symbols, labels.iter().map(|(label, _)| *label));
+    let settings = settings::settings(site, network, &symbols, form, labels.iter().map(|(label, _)| *label));
     if pddl.is_too_large() || ![&domain, &problem, &settings].into_iter().all(|text| is_readable(text)) {
         return None;
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::Form;
 use super::symbols::Symbols;
 use crate::site::{Crowd, Job, Location, Site, Takes, Verb};
 
@@ -24,6 +25,7 @@ pub(super) fn offers<'a>(
     symbols: &Symbols,
     verb: &'a Verb,
     jobs: &[&'a Job],
+    form: Option<&Form>,
 ) -> Vec<Offer<'a>> {
     let mut offers = Vec::from_iter(jobs.iter().map(|job| Offer {
         object: site.object_name(job.object),
@@ -34,7 +36,8 @@ pub(super) fn offers<'a>(
         deadline: job.deadline,
     }));
     let by = common(&offers, |offer| offer.by);
-    let takes = common(&offers, |offer| offer.takes).unwrap_or(&verb.takes);
+    let shared_takes = common(&offers, |offer| offer.takes);
+    let takes = shared_takes.unwrap_or(&verb.takes);
     // Only a job shows that each robot that may do it has a duration.
     let has_durations = takes.otherwise.is_some() || by.is_some() && takes == offers[0].takes;
     if !has_durations || site.verbs.len() * site.objects.len() > MOST_PAIRS {
@@ -43,11 +46,16 @@ pub(super) fn offers<'a>(
     let by = by.unwrap_or(verb.by.as_ref());
     let own = BTreeSet::from_iter(jobs.iter().map(|job| job.object));
     let types = BTreeSet::from_iter(own.iter().map(|&object| &symbols.objects[object]));
+    // In the world of a run, nothing keeps such a verb from the site's other objects.
+    let is_for_all = verb.stations.is_empty() && shared_takes.is_some();
+    let declared = form.filter(|form| form.is_general && is_for_all).map_or(0, |form| form.declared);
     for (index, object) in site.objects.iter().enumerate() {
         let needs_station = object.location == Location::Station;
+        let is_alike = index < declared || types.contains(&symbols.objects[index]);
+        let is_jobless = form.is_some_and(|form| index >= form.first_jobless);
         if !own.contains(&index)
-            && types.contains(&symbols.objects[index])
-            && needs_station != verb.stations.is_empty()
+            && verb.is_carry() == matches!(object.location, Location::Carried { .. })
+            && (is_jobless || is_alike && needs_station != verb.stations.is_empty())
         {
             let wait = verb.wait.filter(|_| !verb.after.is_empty());
             offers.push(Offer {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::Form;
 use super::offers::Offer;
 use super::pddl::{Action, Pddl, at_end, at_start, over_all};
 use super::symbols::Symbols;
@@ -16,31 +17,37 @@ pub(super) fn conditions(
     pddl: &mut Pddl,
     site: &Site,
     symbols: &mut Symbols,
-    (verb, jobs): (&Verb, &[&Job]),
+    (index, jobs): (usize, &[&Job]),
     offers: &[Offer<'_>],
+    form: Option<&Form>,
 ) -> Vec<String> {
+    let verb = &site.verbs[index];
     let mut conditions =
         Vec::from_iter(verb.after.iter().map(|&first| at_start(format!("({} ?x)", symbols.done[first]))));
+    let any = 0..if form.is_some_and(Form::has_any_order) { site.verbs.len() } else { 0 };
     // By the verb of the earlier job.
     let mut relations: BTreeMap<usize, String> = BTreeMap::new();
+    for first in any.chain(jobs.iter().flat_map(|job| &job.after).map(|&first| site.jobs[first].verb)) {
+        relations.entry(first).or_insert_with(|| {
+            let name = format!("{}-after-{}", verb.label.name, site.verbs[first].label.name);
+            let relation = symbols.claim(&name, "job");
+            conditions.push(declare(pddl, site, symbols, (verb, first), &relation));
+            relation
+        });
+    }
     for job in jobs {
         for first in job.after.iter().map(|&first| &site.jobs[first]) {
-            let relation = relations.entry(first.verb).or_insert_with(|| {
-                let name = format!("{}-after-{}", verb.label.name, site.verbs[first.verb].label.name);
-                let relation = symbols.claim(&name, "job");
-                conditions.push(declare(pddl, site, symbols, (verb, first.verb), &relation));
-                relation
-            });
             let mut args = vec![site.object_name(job.object), site.object_name(first.object)];
             if let Location::Carried { to, .. } = site.objects[first.object].location {
                 args.push(site.place_name(to));
             }
-            pddl.fact(relation, &args);
+            pddl.fact(&relations[&first.verb], &args);
         }
     }
-    if offers.iter().any(|offer| offer.wait.is_some()) {
+    if form.is_some_and(|form| form.is_general) || offers.iter().any(|offer| offer.wait.is_some()) {
         let ready = write_wait(pddl, symbols, verb, offers, conditions.clone());
         conditions.push(over_all(format!("({ready} ?x)")));
+        symbols.waits.insert(index, ready);
     }
     conditions
 }

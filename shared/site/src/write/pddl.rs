@@ -92,6 +92,10 @@ impl Pddl {
         }
     }
 
+    pub(crate) fn init(&self) -> impl Iterator<Item = &String> {
+        self.init.values().flatten()
+    }
+
     /// Whether no parser would read the problem. Further facts are then dropped.
     pub(crate) fn is_too_large(&self) -> bool {
         self.size > MAX_SOURCE_BYTES

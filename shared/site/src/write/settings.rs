@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use toml::Value;
 
+use super::Form;
 use super::goal::final_place;
 use super::symbols::Symbols;
 use super::work::{ON_LOST, result};
@@ -16,13 +17,20 @@ pub(super) fn settings<'a>(
     site: &'a Site,
     network: &Network,
     symbols: &Symbols,
+    form: Option<&Form>,
     objects: impl Iterator<Item = &'a Label>,
 ) -> String {
     let mut text = String::from("version = 1\nagent_types = [\"robot\"]\ntime_unit = \"1s\"\n");
-    if site.jobs.iter().any(|job| site.verbs[job.verb].is_carry()) {
+    let is_written =
+        Vec::from_iter(site.jobs_by_verb().iter().map(|jobs| form.is_some() || !jobs.is_empty()));
+    let is_general = form.is_some_and(|form| form.is_general);
+    if site.verbs.iter().zip(&is_written).any(|(verb, is_written)| verb.is_carry() && *is_written) {
         let _ = writeln!(text, "on_lost = \"{ON_LOST}\"");
     }
-    if site.jobs.iter().any(|job| job.deadline.is_some()) {
+    if is_general {
+        text.push_str("is_amendable = true\n");
+    }
+    if is_general || site.jobs.iter().any(|job| job.deadline.is_some()) {
         let _ = writeln!(text, "gap_allowance = {:?}", site.gap_allowance);
     }
     if network.has_detours() {
@@ -35,8 +43,7 @@ pub(super) fn settings<'a>(
     labels.extend(symbols.kinds.iter().map(|(&kind, name)| (name, &site.kinds[kind].label.text)));
     labels.extend(symbols.respelled.iter().map(|(name, written)| (name, written)));
     let mut phrases = Vec::new();
-    for (index, _) in site.jobs_by_verb().iter().enumerate().filter(|(_, jobs)| !jobs.is_empty()) {
-        let verb = &site.verbs[index];
+    for (index, verb) in site.verbs.iter().enumerate().filter(|(index, _)| is_written[*index]) {
         let mut words = Vec::from_iter(&verb.also);
         let (predicate, slots) = if verb.is_carry() {
             (symbols.own("item-at"), "{0} to {1}")
@@ -72,6 +79,14 @@ pub(super) fn settings<'a>(
         Some(format!("\"{job}\" = \"{finder}\""))
     });
     table(&mut text, "found_by", hidden);
+    let fact = |job| symbols.with_own_names(result(site, symbols, job));
+    let ranked = site.jobs.iter().filter(|job| job.priority != 0);
+    table(&mut text, "priority", ranked.map(|job| format!("\"{}\" = {}", fact(job), job.priority)));
+    table(
+        &mut text,
+        "due",
+        site.jobs.iter().filter_map(|job| Some(format!("\"{}\" = {:?}", fact(job), job.due?))),
+    );
     let places = site.places.iter().zip(points(site));
     let positions = places.filter_map(|(place, point)| Some(format!("{} = {:?}", place.label.name, point?)));
     table(&mut text, "positions", positions);

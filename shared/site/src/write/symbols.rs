@@ -15,7 +15,8 @@ const FIXED: &str = "aerial ground place target item tool robot-at speed distanc
 /// The most types that derive from the names of objects. A domain can have 1,024 types in all.
 const MOST_STEMS: usize = 750;
 
-pub(super) struct Symbols {
+#[derive(Clone)]
+pub(crate) struct Symbols {
     /// Each type with its supertype.
     pub types: Vec<(String, String)>,
     /// The type of each kind that has a robot.
@@ -26,6 +27,11 @@ pub(super) struct Symbols {
     pub respelled: Vec<(String, String)>,
     /// For each verb, the predicate of its result.
     pub done: Vec<String>,
+    /// By verb, once its action is written: the predicates of its window, and of the end of its wait.
+    pub windows: BTreeMap<usize, String>,
+    pub waits: BTreeMap<usize, String>,
+    /// The type and its supertype, for the objects whose names have this stem.
+    stems: BTreeMap<String, (String, &'static str)>,
     /// The fixed symbols whose names the user has taken, each with its replacement.
     replaced: BTreeMap<&'static str, String>,
     namer: Namer,
@@ -47,6 +53,9 @@ impl Symbols {
             objects: Vec::new(),
             respelled: Vec::new(),
             done,
+            windows: BTreeMap::new(),
+            waits: BTreeMap::new(),
+            stems: BTreeMap::new(),
             replaced,
             namer,
         };
@@ -62,7 +71,7 @@ impl Symbols {
         symbols
     }
 
-    fn declare(&mut self, name: &str, parent: &str) {
+    pub fn declare(&mut self, name: &str, parent: &str) {
         if self.types.iter().all(|(known, _)| known != name) {
             self.types.push((name.into(), parent.into()));
         }
@@ -70,9 +79,6 @@ impl Symbols {
 
     /// `panel3` is a `panel`, so that "every panel" is understood.
     fn type_objects(&mut self, site: &Site) {
-        let general = |object: &Object| {
-            if matches!(object.location, Location::Carried { .. }) { "item" } else { "target" }
-        };
         let mut counts: IndexMap<&str, usize> = IndexMap::new();
         for object in &site.objects {
             *counts.entry(stem(&object.label.key)).or_default() += 1;
@@ -90,25 +96,34 @@ impl Symbols {
         unusable.extend(FIXED.split(' ').chain(["robot", "object"]));
         unusable.extend(self.kinds.keys().map(|&kind| site.kinds[kind].label.key.as_str()));
         let mut generals = BTreeSet::new();
-        let mut types: BTreeMap<&str, (String, &str)> = BTreeMap::new();
         for object in &site.objects {
             let (key, general) = (stem(&object.label.key), general(object));
             if generals.insert(general) {
                 self.declare(general, "object");
             }
-            if counts.contains_key(key) && !unusable.contains(key) && !types.contains_key(key) {
+            if counts.contains_key(key) && !unusable.contains(key) && !self.stems.contains_key(key) {
                 let (name, written) = (self.claim(&pddl_name(key), "type"), stem(&object.label.text));
                 if name != key {
                     self.respelled.push((name.clone(), written.to_owned()));
                 }
                 self.declare(&name, general);
-                types.insert(key, (name, general));
+                self.stems.insert(key.to_owned(), (name, general));
             }
-            self.objects.push(match types.get(key) {
-                Some((name, parent)) if *parent == general => name.clone(),
-                _ => general.to_owned(),
-            });
         }
+        self.retype(&site.objects);
+    }
+
+    /// Gives these objects the types that there are.
+    pub fn retype(&mut self, objects: &[Object]) {
+        let type_of = |object: &Object| match self.stems.get(stem(&object.label.key)) {
+            Some((name, parent)) if *parent == general(object) => name.clone(),
+            _ => general(object).to_owned(),
+        };
+        self.objects = objects.iter().map(type_of).collect();
+    }
+
+    pub fn is_free(&self, name: &str) -> bool {
+        self.namer.is_free(name)
     }
 
     /// The wanted name, or else one with the suffix.
@@ -132,6 +147,10 @@ impl Symbols {
         }
         text
     }
+}
+
+fn general(object: &Object) -> &'static str {
+    if matches!(object.location, Location::Carried { .. }) { "item" } else { "target" }
 }
 
 /// A name without the number at its end, and without that number's sign.

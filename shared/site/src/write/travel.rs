@@ -16,7 +16,6 @@ pub(super) fn write_travel(pddl: &mut Pddl, site: &Site, network: &Network) {
         pddl.fact("robot-free", &[&robot.label.name]);
         pddl.value("speed", &[&robot.label.name], kind.speed);
     }
-    pddl.has_shifts = site.robots.iter().any(|robot| robot.shift.is_some());
     if pddl.has_shifts {
         pddl.predicate("on-shift", "?r - robot");
         for robot in &site.robots {

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::durations::DurationWriter;
 use super::offers::{Offer, common, offers};
-use super::order;
 use super::pddl::{Action, Pddl, at_end, at_start, over_all};
 use super::symbols::Symbols;
+use super::{Form, order};
 use crate::names::pddl_name;
 use crate::site::{Job, Kind, Location, Robot, Site, Verb};
 
@@ -40,10 +40,11 @@ pub(super) struct WorkWriter<'a> {
     /// The predicate of each skill that has been written.
     skills: BTreeMap<&'a str, String>,
     stations: BTreeSet<usize>,
+    form: Option<&'a Form>,
 }
 
 /// The fact that holds once the job is done.
-pub(super) fn result(site: &Site, symbols: &Symbols, job: &Job) -> String {
+pub(crate) fn result(site: &Site, symbols: &Symbols, job: &Job) -> String {
     let object = site.object_name(job.object);
     match site.objects[job.object].location {
         Location::Carried { to, .. } => format!("(item-at {object} {})", site.place_name(to)),
@@ -52,22 +53,36 @@ pub(super) fn result(site: &Site, symbols: &Symbols, job: &Job) -> String {
 }
 
 impl<'a> WorkWriter<'a> {
-    pub fn write(pddl: &'a mut Pddl, site: &'a Site, symbols: &'a mut Symbols) {
+    pub fn write(pddl: &'a mut Pddl, site: &'a Site, symbols: &'a mut Symbols, form: Option<&'a Form>) {
         let mut writer =
-            WorkWriter { pddl, site, symbols, skills: BTreeMap::new(), stations: BTreeSet::new() };
+            WorkWriter { pddl, site, symbols, skills: BTreeMap::new(), stations: BTreeSet::new(), form };
+        if form.is_some() {
+            writer.pddl.predicate("target-at", "?x - target ?p - place");
+        }
         for object in &site.objects {
             if let Location::At(place) = object.location {
                 writer.pddl.predicate("target-at", "?x - target ?p - place");
                 writer.pddl.fact("target-at", &[&object.label.name, site.place_name(place)]);
             }
         }
-        for (index, jobs) in site.jobs_by_verb().iter().enumerate().filter(|(_, jobs)| !jobs.is_empty()) {
+        for (index, jobs) in
+            site.jobs_by_verb().iter().enumerate().filter(|(_, jobs)| form.is_some() || !jobs.is_empty())
+        {
             if site.verbs[index].is_carry() {
-                writer.carry(&site.verbs[index], jobs);
+                writer.carry(index, jobs);
             } else {
                 writer.work(index, jobs);
             }
         }
+    }
+
+    fn is_general(&self) -> bool {
+        self.form.is_some_and(|form| form.is_general)
+    }
+
+    /// Whether later jobs of a verb may have any duration.
+    fn takes_any_time(&self, verb: usize) -> bool {
+        self.form.is_some_and(|form| form.is_general || !form.is_used[verb])
     }
 
     fn work(&mut self, index: usize, jobs: &[&'a Job]) {
@@ -104,10 +119,13 @@ impl<'a> WorkWriter<'a> {
             effects.extend([at_start("(not (station-free ?p))"), at_end("(station-free ?p)")]);
             "A robot works on ?x at a station, which serves one robot at a time.".to_owned()
         };
-        let offers = offers(site, self.symbols, verb, jobs);
+        let offers = offers(site, self.symbols, verb, jobs, self.form);
         conditions.extend(self.permissions(verb, &offers, &robots));
         // Without a place or a common duration, nothing else would tell which objects the verb applies to.
-        if !verb.stations.is_empty() || common(&offers, |offer| offer.takes).is_none() {
+        if self.takes_any_time(index)
+            || !verb.stations.is_empty()
+            || common(&offers, |offer| offer.takes).is_none()
+        {
             let predicate = self.symbols.claim(&format!("to-{name}"), "job");
             self.pddl.predicate(&predicate, "?x - target");
             for offer in &offers {
@@ -115,25 +133,33 @@ impl<'a> WorkWriter<'a> {
             }
             conditions.push(at_start(format!("({predicate} ?x)")));
         }
-        conditions.extend(order::conditions(self.pddl, site, self.symbols, (verb, jobs), &offers));
-        if offers.iter().any(|offer| offer.earliest.or(offer.deadline).is_some()) {
+        conditions.extend(order::conditions(
+            self.pddl,
+            site,
+            self.symbols,
+            (index, jobs),
+            &offers,
+            self.form,
+        ));
+        if self.is_general() || offers.iter().any(|offer| offer.earliest.or(offer.deadline).is_some()) {
             let predicate = self.symbols.claim(&format!("may-{name}"), "now");
             self.pddl.predicate(&predicate, "?x - target");
             for offer in &offers {
                 self.pddl.window(&predicate, offer.object, offer.earliest, offer.deadline);
             }
             conditions.push(over_all(format!("({predicate} ?x)")));
+            self.symbols.windows.insert(index, predicate);
         }
         self.pddl.predicate(&done, "?x - target");
         effects.push(at_end(format!("({done} ?x)")));
         let parameters = format!("{} - robot ?x - target ?p - place", robots.join(" "));
-        let duration = self.duration(verb, &offers, &robots);
+        let duration = self.duration(index, &offers, &robots);
         let work = Action { comment, name: name.clone(), parameters, duration, conditions, effects };
         self.pddl.stationary_action(work, &robots);
     }
 
-    fn carry(&mut self, verb: &'a Verb, jobs: &[&'a Job]) {
-        let site = self.site;
+    fn carry(&mut self, index: usize, jobs: &[&'a Job]) {
+        let (site, verb) = (self.site, &self.site.verbs[index]);
         self.pddl.predicate("item-at", "?x - item ?p - place");
         self.pddl.predicate("carries", "?r - robot ?x - item");
         self.pddl.function("weight", "?x - item");
@@ -149,20 +175,20 @@ impl<'a> WorkWriter<'a> {
                 self.pddl.value("weight", &[&object.label.name], weight);
             }
         }
-        let (offers, robots) = (offers(site, self.symbols, verb, jobs), [String::from("?r")]);
+        let (offers, robots) = (offers(site, self.symbols, verb, jobs, self.form), [String::from("?r")]);
         let fits = "(<= (+ (carried-weight ?r) (weight ?x)) (payload ?r))";
         let mut to_load = vec![at_start("(item-at ?x ?p)"), at_start(fits)];
         let mut to_unload = vec![at_start("(carries ?r ?x)")];
         to_load.extend(self.permissions(verb, &offers, &robots));
-        to_load.extend(order::conditions(self.pddl, site, self.symbols, (verb, jobs), &offers));
-        if offers.iter().any(|offer| offer.earliest.is_some()) {
+        to_load.extend(order::conditions(self.pddl, site, self.symbols, (index, jobs), &offers, self.form));
+        if self.is_general() || offers.iter().any(|offer| offer.earliest.is_some()) {
             self.pddl.predicate("may-pick-up", "?x - item");
             for offer in &offers {
                 self.pddl.window("may-pick-up", offer.object, offer.earliest, None);
             }
             to_load.push(over_all("(may-pick-up ?x)"));
         }
-        let has_deadlines = offers.iter().any(|offer| offer.deadline.is_some());
+        let has_deadlines = self.is_general() || offers.iter().any(|offer| offer.deadline.is_some());
         if has_deadlines {
             self.pddl.predicate("may-put-down", "?x - item");
             for offer in &offers {
@@ -171,7 +197,7 @@ impl<'a> WorkWriter<'a> {
             to_unload.push(over_all("(may-put-down ?x)"));
         }
         let parameters = String::from("?r - robot ?x - item ?p - place");
-        let duration = self.duration(verb, &offers, &robots);
+        let duration = self.duration(index, &offers, &robots);
         let pick_up = Action {
             comment: "A robot can carry several items, up to its payload.".into(),
             name: "pick-up".into(),
@@ -208,7 +234,9 @@ impl<'a> WorkWriter<'a> {
     }
 
     /// The duration of an action with these robot parameters.
-    fn duration(&mut self, verb: &Verb, offers: &[Offer<'_>], seats: &[String]) -> String {
+    fn duration(&mut self, index: usize, offers: &[Offer<'_>], seats: &[String]) -> String {
+        let verb = &self.site.verbs[index];
+        let usual = self.takes_any_time(index).then_some(&verb.takes);
         let (stem, object_type) =
             if verb.is_carry() { ("handling", "item") } else { (verb.label.name.as_str(), "target") };
         let objects = offers.iter().map(|offer| (offer.object, offer.takes)).collect();
@@ -220,6 +248,7 @@ impl<'a> WorkWriter<'a> {
             object_type,
             objects,
             robots,
+            usual,
         }
         .write(seats)
     }
@@ -234,8 +263,11 @@ impl<'a> WorkWriter<'a> {
 
     /// The conditions for `by`, if some offer has it.
     fn permissions(&mut self, verb: &Verb, offers: &[Offer<'_>], seats: &[String]) -> Vec<String> {
+        if self.is_general() {
+            return self.restrictions(verb, offers, seats);
+        }
         let shared = common(offers, |offer| offer.by);
-        if shared == Some(None) {
+        if shared == Some(None) || offers.is_empty() {
             return Vec::new();
         }
         let predicate = self.symbols.claim(&format!("{}-by", verb.label.name), "job");
@@ -255,6 +287,24 @@ impl<'a> WorkWriter<'a> {
             }
         }
         seats.iter().map(|seat| at_start(format!("({predicate} {seat}{argument})"))).collect()
+    }
+
+    /// The conditions for `by`, in a form in which an offer without it needs no facts.
+    fn restrictions(&mut self, verb: &Verb, offers: &[Offer<'_>], seats: &[String]) -> Vec<String> {
+        let by = self.symbols.claim(&format!("{}-by", verb.label.name), "job");
+        let restricted = self.symbols.claim(&format!("{}-restricted", verb.label.name), "job");
+        let object = if verb.is_carry() { "?x - item" } else { "?x - target" };
+        self.pddl.require(&[":disjunctive-preconditions"]);
+        self.pddl.predicate(&by, &format!("?r - robot {object}"));
+        self.pddl.predicate(&restricted, object);
+        for offer in offers {
+            let Some(crowd) = offer.by.filter(|_| !self.pddl.is_too_large()) else { continue };
+            self.pddl.fact(&restricted, &[offer.object]);
+            for &robot in &**crowd {
+                self.pddl.fact(&by, &[&self.site.robots[robot].label.name, offer.object]);
+            }
+        }
+        seats.iter().map(|seat| at_start(format!("(imply ({restricted} ?x) ({by} {seat} ?x))"))).collect()
     }
 
     fn skill(&mut self, skill: &'a str) -> String {

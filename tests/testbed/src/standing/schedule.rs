@@ -830,6 +830,15 @@ impl<'a> Run<'a> {
 
     fn command(&mut self, agent: AgentId, command: ToExecutor) -> Result<(), Violation> {
         match command {
+            // The true world follows a crew's first robot, and the others stand by.
+            ToExecutor::Start(step) | ToExecutor::Recover(step)
+                if step.crew.first().is_some_and(|it| *it != step.robot) =>
+            {
+                self.link(
+                    agent,
+                    LinkEvent::Message(Outcome { ok: true, ..Outcome::default() }.message(step.id)),
+                );
+            }
             ToExecutor::Start(step) => {
                 self.executors.receive(&step)?;
                 self.totals.steps_ahead += usize::from(step.after.is_some());

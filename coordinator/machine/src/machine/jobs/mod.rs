@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Coordinator;
 
-pub(crate) use reasons::Shortfall;
+pub use reasons::Shortfall;
 
 /// What the plans so far have made of the jobs. The table itself follows from the mission, and is not journalled.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -56,6 +56,14 @@ impl Coordinator {
             rounding: Rounding { is_in_seconds: self.timing.is_in_seconds },
             gap_allowance: self.timing.gap_allowance,
         }
+    }
+
+    /// The reward of each job of the world that has one, by its goal.
+    pub(crate) fn rewards(&self) -> BTreeMap<lamma_pddl::ast::Condition, f64> {
+        let prices = self.constraints.prices();
+        let formulas = self.constraints.formulas.iter().filter(|_| self.has_timed_rewards());
+        let preferences = formulas.flat_map(Formula::preferences);
+        preferences.filter_map(|(_, name, formula)| Some((formula.as_goal()?, *prices.get(name)?))).collect()
     }
 
     pub(crate) fn set_mission(&mut self, mission: MissionSpec) {

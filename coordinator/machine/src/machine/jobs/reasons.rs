@@ -15,7 +15,7 @@ use crate::machine::Coordinator;
 
 /// A part of the goal that the current plan does not reach.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Shortfall {
+pub struct Shortfall {
     /// For the outcome.
     pub why: String,
     /// Whether it is proved that no plan reaches the whole goal.
@@ -25,6 +25,15 @@ pub(crate) struct Shortfall {
     /// Whether the goal is reached without it.
     #[serde(default)]
     pub is_optional: bool,
+    /// The id of its sub-goal.
+    #[serde(default)]
+    pub subgoal: String,
+    /// Whether its time has passed.
+    #[serde(default)]
+    pub is_overdue: bool,
+    /// The reason of each of its jobs, by the job's goal.
+    #[serde(skip)]
+    pub reasons: BTreeMap<Condition, String>,
 }
 
 impl Coordinator {
@@ -82,6 +91,18 @@ impl Coordinator {
     fn shortfall(&self, part: &LeftOut, own: &[(JobId, &Cause)]) -> Shortfall {
         let (wording, jobs) = (self.wording(), self.jobs());
         let is_planners = matches!(part.cause, Cause::Explained { .. }) && !jobs.is_site();
+        let is_overdue = !own.is_empty() && own.iter().all(|(_, cause)| cause.is_overdue());
+        let mut by_job = BTreeMap::new();
+        for (job, reason) in
+            own.iter().filter_map(|(job, _)| Some((&jobs[*job], self.mission.jobs.given_up.get(job)?)))
+        {
+            by_job.extend(
+                self.fleet
+                    .policy
+                    .plans_projects
+                    .then(|| (job.goal.clone(), wording.reason(&job.name, reason))),
+            );
+        }
         let own = BTreeSet::from_iter(own.iter().map(|(job, _)| *job).filter(|_| !is_planners));
         let mut reasons = Vec::new();
         for job in own {
@@ -100,6 +121,9 @@ impl Coordinator {
             proved: part.proved,
             facts: part.facts.iter().map(|(goal, _)| goal.clone()).collect(),
             is_optional: part.is_optional,
+            subgoal: part.subgoal.clone(),
+            is_overdue,
+            reasons: by_job,
         }
     }
 

@@ -1,13 +1,14 @@
 //! The result's rows: what has become of each job.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::{Name, Urgency};
 use lamma_planner::WorldState;
 use lamma_planning::jobs::index::{JobIndex, only_fact};
-use lamma_planning::jobs::{Cause, Job, JobId, Need, Reason};
+use lamma_planning::jobs::{Cause, Job, JobId, Jobs, Need, Reason, Wording};
 use lamma_planning::mission::result::{ActionResult, JobResult, JobState};
-use lamma_protocol::timing::Time;
+use lamma_protocol::timing::{Rounding, Time};
 
 use crate::machine::Coordinator;
 
@@ -18,7 +19,7 @@ impl Coordinator {
             BTreeMap::from_iter(self.config.team.members.iter().map(|it| (&it.name, it.name.as_str())));
         let mut rows = Vec::new();
         for (id, job) in self.jobs().iter().filter(|(_, job)| !matches!(job.need, Need::FinalPlace(_))) {
-            let (fact, is_done) = (only_fact(&job.goal), self.is_certain(state, &job.ground));
+            let is_done = self.is_certain(state, &job.ground);
             let steps = steps.remove(&id).filter(|_| is_done).unwrap_or_default();
             let mut robots = Vec::new();
             for name in steps.iter().flat_map(|step| std::iter::once(&step.robot).chain(&step.args)) {
@@ -36,22 +37,59 @@ impl Coordinator {
                 Need::Optional => JobState::Skipped,
                 _ => JobState::Missed,
             };
-            rows.push(JobResult {
-                name: job.name.clone(),
+            let start = steps.iter().map(|step| step.start).reduce(f64::min);
+            let row = JobResult {
                 state: job_state,
-                place: fact.as_ref().and_then(|fact| index.place(fact, state)).map(Name::to_string),
                 robots,
-                start: steps.iter().map(|step| step.start).reduce(f64::min),
+                start,
                 end,
                 arrived,
-                deadline: fact
-                    .and_then(|fact| index.deadline(&fact, state, 0.0))
-                    .map(|it| Time::from_units(it.time - self.timing.gap_allowance).units()),
-                reward: job.reward,
-                reason: (!is_done).then(|| self.why_undone(id, job, arrived)),
-            });
+                ..self.open_row(&index, job, &state.facts, state)
+            };
+            let reason =
+                if is_done { self.lateness_of(&row) } else { Some(self.why_undone(id, job, arrived)) };
+            rows.push(JobResult { reason, ..row });
         }
         rows
+    }
+
+    /// The row of a job for which nothing has been done.
+    pub(crate) fn open_row(
+        &self,
+        index: &JobIndex,
+        job: &Job,
+        facts: &BTreeSet<GroundAtom>,
+        numbers: &WorldState,
+    ) -> JobResult {
+        let fact = only_fact(&job.goal);
+        let deadline = fact.as_ref().and_then(|fact| index.deadline(fact, numbers, 0.0)).map(|it| it.time);
+        JobResult {
+            name: job.name.clone(),
+            state: JobState::Open,
+            place: fact.as_ref().and_then(|fact| index.place(fact, facts)).map(Name::to_string),
+            robots: Vec::new(),
+            start: None,
+            end: None,
+            arrived: None,
+            deadline: deadline.map(|time| Time::from_units(time - self.timing.gap_allowance).units()),
+            reward: job.reward,
+            reason: None,
+            due: fact.and_then(|fact| self.timing.urgencies.get(&fact)?.due),
+            mission: None,
+            expected_end: None,
+        }
+    }
+
+    /// Says how late a job has ended, or is expected to.
+    pub(crate) fn lateness_of(&self, job: &JobResult) -> Option<String> {
+        let (ends, end) =
+            job.end.map(|end| ("ended", end)).or(job.expected_end.map(|end| ("will end", end)))?;
+        let late = end - job.due?;
+        let rounding = Rounding { is_in_seconds: self.timing.is_in_seconds };
+        let wording = Wording { jobs: &Jobs::default(), rounding, gap_allowance: 0.0 };
+        let unit = if self.timing.is_in_seconds { "" } else { " time units" };
+        (late > Urgency::GRACE)
+            .then(|| format!("{} {ends} {}{unit} after it was due", job.name, wording.span(late)))
     }
 
     fn steps_by_job(&self) -> BTreeMap<JobId, Vec<&ActionResult>> {

@@ -30,13 +30,23 @@ const MOST_REASONS: usize = 5;
 
 impl Coordinator {
     pub(crate) fn allocate(&mut self) {
-        let (Some(understanding), Some(state)) = (&self.mission.understanding, self.expected_state()) else {
+        let Some(state) = self.mission.understanding.as_ref().and_then(|_| self.expected_state()) else {
             return;
         };
-        let mut subgoals = if self.has_arrivals() { Vec::new() } else { understanding.subgoals.clone() };
-        if let Some(why) = self.constraint_outcome().broken.filter(|_| self.mission.first_plan.is_none()) {
+        let is_at_start = self.mission.first_plan.is_none() && self.fleet.policy.plans_by_itself;
+        if let Some(why) = is_at_start.then(|| self.constraint_outcome().broken).flatten() {
             return self.finish(OutcomeKind::Infeasible, Some(format!("before any step, {why}")));
         }
+        let request = self.request(state);
+        if !self.due_for_recharge().is_empty() {
+            return self.auction_recharges(request);
+        }
+        if self.has_arrivals() { self.auction_arrivals(request) } else { self.start_auction(request) }
+    }
+
+    /// The request for the mission from this state, in a run or in the round of a project.
+    pub(crate) fn request(&self, state: WorldState) -> Request {
+        let mut subgoals = if self.has_arrivals() { Vec::new() } else { self.subgoals().to_vec() };
         for &s in &self.mission.reached_on_the_way {
             // Reached and left behind before this plan: nothing to do, and nothing waits for it.
             subgoals[s].goal = Condition::TRUE;
@@ -59,8 +69,9 @@ impl Coordinator {
             && !(self.is_written() || self.config.method.model_combines);
         let ma_pddl = !matches!(self.config.mission, Mission::Divide(_));
         // A discovery may have made other steps better, although the old ones still work.
-        let may_resume =
-            self.continuity().is_some() && self.mission.first_plan.is_some() && !self.has_hidden_state();
+        let is_repair = self.mission.first_plan.is_some()
+            || self.mission.terms.is_some() && !self.mission.kept.is_empty();
+        let may_resume = self.continuity().is_some() && is_repair && !self.has_hidden_state();
         let is_kept = |step: &&KeptStep| !step.subgoals.iter().any(|it| self.mission.reopened.contains(it));
         let request = Request {
             timing: self.timing.clone(),
@@ -92,18 +103,19 @@ impl Coordinator {
             time: left - RESERVE.min(left / 2),
             ..Request::new(self.config.team.clone(), state)
         };
-        let request = self.careful(request);
-        if !self.due_for_recharge().is_empty() {
-            return self.auction_recharges(request);
+        match &self.mission.terms {
+            Some(terms) => self.on_terms(terms, request),
+            None => self.careful(request),
         }
-        if self.has_arrivals() { self.auction_arrivals(request) } else { self.start_auction(request) }
     }
 
     fn scope(&self) -> Scope {
         let recovering = self.mission.first_plan.is_some();
         // Every policy plans again for discoveries.
         let follows_fault = !self.has_hidden_state() || !self.mission.faults.is_empty();
-        if !self.fleet.policy.plans_by_itself || self.is_written() {
+        if self.mission.terms.is_some() {
+            Scope::BestEffort
+        } else if !self.fleet.policy.plans_by_itself || self.is_written() {
             Scope::Everything
         } else if recovering && follows_fault && self.allocates_once() && !self.has_arrivals() {
             Scope::KeptOnly
@@ -118,6 +130,7 @@ impl Coordinator {
     fn may_miss_jobs(&self) -> bool {
         self.mission.first_plan.is_some()
             || self.has_arrivals()
+            || self.mission.terms.is_some()
             || self.options.best_effort
             || !self.mission.faults.is_empty()
     }
@@ -189,8 +202,9 @@ impl Coordinator {
         // Giving the rewards up is for good, so it is no answer to a deferred job, or while jobs may still be found.
         let is_interim =
             planned.as_ref().is_ok_and(|it| !it.withheld.is_empty() || !self.found_by.is_empty());
-        let keeps_rewards =
-            best.is_some() || self.has_timed_rewards() && (is_interim || self.may_wait_for_arrival());
+        let keeps_rewards = best.is_some()
+            || self.has_timed_rewards()
+                && (is_interim || self.may_wait_for_arrival() || self.mission.terms.is_some());
         if !is_enough && !keeps_rewards && self.plans_for_preferences() {
             self.event(
                 EventKind::Note,

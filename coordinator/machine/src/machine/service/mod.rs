@@ -4,19 +4,22 @@
 
 mod conduct;
 mod dispatch;
+mod jobs;
 mod open_steps;
+mod project;
 mod queries;
 mod rules;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::WorldState;
 use lamma_planning::auction::{KeptStep, Request};
 use lamma_planning::conduct::restore::Restore;
+use lamma_planning::jobs::index::JobIndex;
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_planning::mission::understand::MissionSpec;
@@ -31,6 +34,8 @@ use crate::machine::state::MissionState;
 use crate::machine::work::{Done, Work};
 
 pub use crate::fleet::members::Members;
+pub use crate::machine::jobs::Shortfall;
+pub use crate::machine::terms::Orders;
 pub use queries::{Activity, Envelopes};
 
 const POLICY: Policy = Policy {
@@ -38,6 +43,7 @@ const POLICY: Policy = Policy {
     plans_by_itself: false,
     has_final_state: false,
     improves_plans: false,
+    plans_projects: false,
     keeps_history: false,
     limits_execution: false,
     tells_supervisor: false,
@@ -70,6 +76,9 @@ pub struct ServiceView {
     goal_facts: GoalFacts,
     /// What `world.toml` sets.
     drain_factor: Option<f64>,
+    /// Built when they are first needed.
+    index: OnceLock<JobIndex>,
+    rewards: OnceLock<BTreeMap<Condition, f64>>,
 }
 
 /// What to plan in the open epoch.
@@ -88,8 +97,6 @@ pub struct Round {
     /// What the plan puts back, if any of its missions tidies.
     pub restore: Option<Restore>,
     pub time_limit_ms: u64,
-    /// Whether the plan gets the effort and the improvers of a single run.
-    pub is_improved: bool,
 }
 
 /// What became of the last plan.
@@ -118,6 +125,8 @@ impl Service {
                 on_request: Vec::new(),
                 goal_facts: GoalFacts::default(),
                 drain_factor: None,
+                index: OnceLock::new(),
+                rewards: OnceLock::new(),
             },
         }
     }
@@ -140,7 +149,11 @@ impl Service {
     }
 
     pub fn input(&mut self, input: Input<'_, Done>) {
+        let serial = self.book().map(|book| book.serial);
         self.state.core.input(self.state.core.now, input);
+        if self.book().map(|book| book.serial) != serial {
+            (self.state.index, self.state.rewards) = Default::default();
+        }
     }
 
     pub fn next_output(&mut self) -> Option<Output<Work>> {
@@ -164,15 +177,17 @@ impl Service {
 
 /// Plans.
 impl Service {
-    /// Plans for a round, and carries the plan out. The world state must be readable.
-    pub fn plan_round(&mut self, round: Round) {
-        let Some(mut request) = self.request_for(&round.task, &round.reached) else { return };
+    /// Plans for a round, and carries the plan out. The world state must be readable. A project's round has `orders`.
+    pub fn plan_round(&mut self, round: Round, orders: Option<Orders>) {
+        let Some(request) = self.standing_request(&round) else { return };
+        let (mission, request) = match &orders {
+            Some(orders) if !self.core.is_written() => (self.project_state(&round, request, orders), None),
+            _ => (MissionState::new(Some(round.task)), Some(request)),
+        };
+        let replans = self.core.mission.replans;
+        let causes = self.replace_task(mission).causes;
         let core = &mut self.state.core;
-        let old = std::mem::replace(&mut core.mission, MissionState::new(Some(round.task)));
-        core.mission.failures = old.failures;
-        core.mission.forbidden = old.forbidden;
-        core.mission.replans = old.replans;
-        core.mission.allowance = old.allowance;
+        (core.mission.replans, core.mission.causes) = (replans, causes);
         core.mission.began = core.now;
         core.mission.reached_on_the_way = round.reached;
         core.mission.kept.clone_from(&round.kept);
@@ -180,22 +195,41 @@ impl Service {
         if round.is_new_task {
             core.write_understanding();
         }
-        request.bans.extend(round.avoided);
-        request.restore = round.restore;
-        if round.is_improved {
-            request.effort = core.options.effort;
-            let may_improve = core.options.improve && core.fleet.view.unknown().is_empty();
-            request.improvement = may_improve.then(|| core.config.makespan.clone());
+        for id in orders.iter().flat_map(|orders| &orders.news) {
+            core.note_cause(format!("{id} arrived"));
         }
-        if core.is_written() {
-            core.plan_for_team();
-        } else {
-            let limit = Duration::from_millis(round.time_limit_ms);
-            // Searches end before the round does, so that their reasons are heard.
-            let time = limit - Duration::from_secs(1).min(limit / 2);
-            core.start_auction(Request { kept: round.kept, excluded: round.excluded, time, ..request });
+        core.date_causes();
+        match request.filter(|_| !core.is_written()) {
+            Some(request) => {
+                let limit = Duration::from_millis(round.time_limit_ms);
+                // Searches end before the round does, so that their reasons are heard.
+                let time = limit - Duration::from_secs(1).min(limit / 2);
+                core.start_auction(Request { kept: round.kept, time, ..request });
+            }
+            None => core.plan_for_team(),
         }
         core.advance();
+    }
+
+    /// The request for a round, with the team's rules and reserves.
+    fn standing_request(&self, round: &Round) -> Option<Request> {
+        let mut request = self.request_for(&round.task, &round.reached)?;
+        request.bans.extend_from_slice(&round.avoided);
+        Some(Request { restore: round.restore.clone(), excluded: round.excluded.clone(), ..request })
+    }
+
+    /// Gives the rest of the last task. What is known of failing actions, delays and running steps stays.
+    fn replace_task(&mut self, task: MissionState) -> MissionState {
+        let mut old = std::mem::replace(&mut self.state.core.mission, task);
+        let new = &mut self.state.core.mission;
+        std::mem::swap(&mut new.failures, &mut old.failures);
+        std::mem::swap(&mut new.forbidden, &mut old.forbidden);
+        std::mem::swap(&mut new.allowance, &mut old.allowance);
+        std::mem::swap(&mut new.carried, &mut old.carried);
+        // They name the sub-goals of the last task.
+        new.carried.steps.iter_mut().for_each(|step| step.work.kept = None);
+        new.plan_start = old.plan_start;
+        old
     }
 
     /// Asks for the next epoch, which ends the present plan or its making. Steps in flight go on.
@@ -237,12 +271,9 @@ impl Service {
         self.state.core.mission.replans = 0;
     }
 
-    /// Forgets the task and its plans. Only what is known of failing actions and of delays stays.
+    /// Forgets the task and its plans.
     pub fn clear_task(&mut self) {
-        let old = std::mem::replace(&mut self.state.core.mission, MissionState::new(None));
-        self.state.core.mission.failures = old.failures;
-        self.state.core.mission.forbidden = old.forbidden;
-        self.state.core.mission.allowance = old.allowance;
+        self.replace_task(MissionState::new(None));
     }
 }
 
@@ -266,7 +297,7 @@ impl Service {
     }
 
     /// Names the attempts that were overdue before a restart, each with since when.
-    pub fn restore_overdue(&mut self, attempts: std::collections::BTreeMap<String, Tick>) {
+    pub fn restore_overdue(&mut self, attempts: BTreeMap<String, Tick>) {
         self.state.core.fleet.tempo.overdue_before = attempts;
     }
 

@@ -298,6 +298,11 @@ impl ServiceView {
         self.core.steps_left(plan, &vec![StepIndex(0); plan.steps.len()])
     }
 
+    /// The steps of the running plan that have not begun.
+    pub fn steps_ahead(&self) -> Vec<KeptStep> {
+        self.running_plan().map_or_default(|plan| self.core.steps_left(plan, &self.core.progress()))
+    }
+
     /// Weakens a search's verdict to "gave up" where it is no proof, as when a step is in doubt, a failing action was
     /// left out, or an executor takes no steps.
     pub fn qualify(&self, kind: OutcomeKind, why: String) -> (OutcomeKind, String) {

@@ -77,6 +77,7 @@ pub(super) fn project<'a>(
         !needs_router(analysis)
     } else {
         has_order
+            || request.is_ranked()
             || !project.tooling.actions.is_empty()
             || project.goals.iter().any(|goal| goal.worth.is_optional)
     };

@@ -14,6 +14,7 @@ use std::sync::OnceLock;
 
 use lamma_bidding::price;
 use lamma_bidding::schema::minimise_time;
+use lamma_pddl::Urgency;
 use lamma_pddl::ast::{Condition, Init};
 use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
 use lamma_schedule::{Repair, Worth};
@@ -805,11 +806,19 @@ impl<'a, 'm> Tender<'a, 'm> {
             let own = deadlines.iter().filter(|(_, due)| due == goal);
             own.map(|(time, _)| analysis.map.clock.ticks(time - request.now)).min()
         };
+        let urgency = |goal: &Goal| {
+            let Urgency { priority, due } = market.task.urgency(&goal.lot);
+            (
+                priority,
+                due.map(|time| analysis.map.clock.ticks((time + Urgency::GRACE - request.now).max(0.0))),
+            )
+        };
         let ending = Vec::from_iter(ending.iter().map(|&lot| &market.task.lots[lot]));
         Ok(Frame {
             is_final: is_unrouted(request, analysis) && !request.is_provisional(),
             order: self.catalogue.order(),
             worths: self.catalogue.worths(),
+            urgencies: self.catalogue.goals.iter().map(urgency).collect(),
             follows: Vec::new(),
             changeovers: self.catalogue.changeovers()?,
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request),

@@ -240,8 +240,13 @@ impl Precedence {
                 Source::Step(before, _) if placed[before].member == own.member => continue,
                 Source::Step(before, at) => (before, at),
                 Source::Literal(index) => {
-                    let is_earlier = Time::from_units(task.timed.literals()[index].time) < own.start;
-                    all.wait(if is_earlier { Moment::Start } else { moment }, Awaited::Literal(index));
+                    let time = Time::from_units(task.timed.literals()[index].time);
+                    let awaited = if task.is_amendable {
+                        Awaited::LiteralsUntil(time)
+                    } else {
+                        Awaited::Literal(index)
+                    };
+                    all.wait(if time < own.start { Moment::Start } else { moment }, awaited);
                     continue;
                 }
                 Source::Running(position) => {

@@ -46,6 +46,8 @@ pub struct TimedTask<'a> {
     pub timed: TimedInterpreter,
     /// Whether the task has durative actions or timed literals. If not, every action takes one time step.
     pub temporal: bool,
+    /// See [`Timing::is_amendable`].
+    pub is_amendable: bool,
     pub start: WorldState,
     pub now: f64,
     pub channels: Channels,
@@ -63,7 +65,17 @@ impl<'a> TimedTask<'a> {
         let start = WorldState { facts: start.facts.clone(), values };
         let (temporal, channels) = (!timing.is_empty(), Channels::of(team));
         let members = team.members.iter().enumerate().map(|(at, member)| (&member.name, at)).collect();
-        Ok(TimedTask { team, timed, temporal, start, now, channels, running: Vec::new(), members })
+        Ok(TimedTask {
+            team,
+            timed,
+            temporal,
+            is_amendable: timing.is_amendable,
+            start,
+            now,
+            channels,
+            running: Vec::new(),
+            members,
+        })
     }
 
     /// The task at the state and time from which the request wants a plan.

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use super::lookahead::takers;
 use crate::context::Context;
 use crate::missions::admission::{Admission, Room, admit};
-use crate::missions::escalation::Approach;
 use crate::missions::{Chore, Event, Key, Mission, Missions, Reason};
 use crate::progress::Progress;
 
@@ -14,25 +13,22 @@ use crate::progress::Progress;
 /// but make planning slower.
 const RUNNING_PER_ROBOT: usize = 2;
 const MIN_RUNNING: usize = 4;
-/// The limit for missions that are planned together, as in a single run.
-const MOST_TOGETHER: usize = 500;
-
-/// Whether the round is one for missions that the dispatcher cannot take.
-pub(super) fn plans_together(missions: &Missions) -> bool {
-    missions.has_unusual(|it| it.escalation.approach == Approach::Together && it.is_active())
-}
 
 pub(super) fn room(cx: &Context, missions: &Missions) -> Room {
     let capacity = (RUNNING_PER_ROBOT * cx.core.team().robot_count()).max(MIN_RUNNING);
-    if plans_together(missions) {
-        return Room { capacity: capacity.max(MOST_TOGETHER), free_robots: usize::MAX };
+    if cx.core.is_project() {
+        return Room { capacity: usize::MAX, free_robots: usize::MAX, mixes_ranks: true };
     }
     // Without any robot, missions are admitted all the same, so that the round reports them as blocked.
     if !cx.core.view().status().has_executors || cx.core.roster().available().is_empty() {
-        return Room { capacity, free_robots: usize::MAX };
+        return Room { capacity, free_robots: usize::MAX, mixes_ranks: false };
     }
     let none_running = !missions.submitted().any(Mission::is_running);
-    Room { capacity, free_robots: takers(cx, missions).len().max(usize::from(none_running)) }
+    Room {
+        capacity,
+        free_robots: takers(cx, missions).len().max(usize::from(none_running)),
+        mixes_ranks: false,
+    }
 }
 
 /// Decides which missions are admitted, and gives each of the others its reason for waiting.
@@ -48,7 +44,9 @@ pub(super) fn admission(cx: &Context, missions: &mut Missions) -> Admission {
 /// first, so admitting them would undo the preemption.
 fn displaced(cx: &Context, missions: &Missions) -> BTreeMap<Key, Reason> {
     let queued = Vec::from_iter(
-        missions.submitted().filter(|it| it.is_active() && !it.is_running() && it.has_begun()),
+        missions
+            .submitted()
+            .filter(|it| !cx.core.is_project() && it.is_active() && !it.is_running() && it.has_begun()),
     );
     let state = (!queued.is_empty()).then(|| cx.core.expected_state()).flatten();
     let mut displaced = BTreeMap::new();

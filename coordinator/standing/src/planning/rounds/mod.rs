@@ -5,15 +5,17 @@
 //! The *lineup* maps the task's sub-goals to their missions, and a *chore* is a mission that the team gives itself. A
 //! mission is planned *beside the others* if a search of its own runs while the rest go on.
 
+mod ahead;
 mod applicants;
 mod lookahead;
+mod project;
 mod standstill;
 mod steps;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_machine::machine::service::{Round, Service, ServiceView};
+use lamma_machine::machine::service::{Activity, Round, Service, ServiceView};
 use lamma_planning::auction::KeptStep;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::Subgoal;
@@ -25,6 +27,7 @@ use crate::context::Context;
 use crate::epochs::{Cause, Epochs};
 use crate::lifecycle::endings::{complete_reached, fail};
 use crate::lifecycle::goals::parts_of;
+use crate::lifecycle::left_out::has_new_chances;
 use crate::lifecycle::loads::note_origins;
 use crate::lifecycle::steps::charge_refusal;
 use crate::lifecycle::tidying::{book_round, has_restoring_steps_left, restore_for};
@@ -33,11 +36,14 @@ use crate::missions::escalation::{Approach, Escalation};
 use crate::missions::lineup::Lineup;
 use crate::missions::prepared::Prepared;
 use crate::missions::{Chore, Event, Key, Mission, Missions, Reason, Verdict};
+use crate::outbox::Outbox;
 use crate::progress::Progress;
 use crate::unavailable::{Closures, Unavailable};
 use crate::vocabulary::Vocabulary;
-use applicants::{admission, plans_together, room, waiting_chore};
+use ahead::{Ahead, searches_ahead};
+use applicants::{admission, room, waiting_chore};
 use lookahead::{release_waiting, takers};
+use project::{offer_left_out, orders};
 use standstill::Standstill;
 use steps::{judge_deadlines, steps_of};
 
@@ -74,6 +80,11 @@ pub(crate) struct Rounds {
     /// The missions' revision and the number of free robots when admission was last decided.
     admitted_at: Option<(u64, usize)>,
     standstill: Standstill,
+    /// In a project: what the plan leaves out has not been applied to the missions that were blocked before.
+    has_unjudged: bool,
+    /// The search beside the running plan, and how many there have been.
+    ahead: Option<Ahead>,
+    searches: u64,
 }
 
 /// To whom the newcomers are offered.
@@ -134,7 +145,8 @@ impl Rounds {
     }
 
     /// Admits missions, and has the coordinator plan for all that run.
-    pub fn open(&mut self, cx: &mut Context, missions: &mut Missions) {
+    pub fn open(&mut self, cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
+        self.end_search_ahead(outbox);
         // A round has one set of prohibitions, where the dispatcher has one for each mission.
         let bans =
             missions.submitted().filter(|it| it.is_running()).map(Mission::bans).find(|it| !it.is_empty());
@@ -180,9 +192,10 @@ impl Rounds {
                     obstruct(cx, missions, key, halted.clone());
                 }
             }
-        } else if !running(missions).is_empty() {
+        } else if !running(missions).is_empty() || has_new_chances(&cx.core, missions) {
             self.plan(cx, missions);
         }
+        self.ahead = None;
     }
 
     fn admit(&mut self, cx: &Context, missions: &mut Missions) {
@@ -193,6 +206,14 @@ impl Rounds {
                 missions.apply(key, Event::Waits(Some(Reason::Preempted)));
             }
             decision = admission(cx, missions);
+        }
+        // Missions that have come during a search wait for the next one.
+        if let Some(searched) = self.ahead.as_ref().map(|ahead| ahead.lineup.missions())
+            && decision.admitted.iter().any(|key| searched.contains(key))
+        {
+            decision.admitted.retain(|key| searched.contains(key));
+        } else if !decision.admitted.is_empty() {
+            self.ahead = None;
         }
         if decision.admitted.is_empty() {
             if let Some(key) = waiting_chore(&cx.progress, missions) {
@@ -228,10 +249,7 @@ impl Rounds {
     /// The robots to which the unbound missions are offered first, if there is one for each part of their goals. Those
     /// that are slow or have an idle job are among them only if they are needed.
     fn first_choice(&self, cx: &Context, missions: &Missions) -> Option<Vec<AgentId>> {
-        if self.offer == Offer::AllRobots
-            || !cx.core.view().status().has_executors
-            || plans_together(missions)
-        {
+        if self.offer == Offer::AllRobots || !cx.core.view().status().has_executors || cx.core.is_project() {
             return None;
         }
         let needed: usize =
@@ -256,50 +274,78 @@ impl Rounds {
                 missions.apply(key, Event::Waits(None));
             }
         }
-        let running = running(missions);
-        keep_ordered_in_rounds(missions, running.iter().copied());
-        let (lineup, task, reached) = Lineup::of(running.iter().filter_map(|key| missions.get(*key)));
-        let mut excluded = BTreeSet::new();
-        for &agent in &cx.robots.leaving {
-            let others = running.iter().filter(|key| !cx.progress.serves(agent, **key));
-            excluded
-                .extend(others.flat_map(|key| lineup.subgoals(*key)).map(|subgoal| (subgoal, agent.index())));
-        }
+        let mut keys = running(missions);
+        keep_ordered_in_rounds(missions, keys.iter().copied());
+        keys.extend(offer_left_out(cx, missions, &keys));
+        let (lineup, mut round) = self.round_for(cx, missions, &keys);
         if let Some(choice) = &choice {
             for busy in cx.core.agents().into_iter().filter(|agent| !choice.contains(agent)) {
                 let subgoals = self.unbound(missions).flat_map(|mission| lineup.subgoals(mission.key));
-                excluded.extend(subgoals.map(|subgoal| (subgoal, busy.index())));
+                round.excluded.extend(subgoals.map(|subgoal| (subgoal, busy.index())));
             }
             self.offer = Offer::FreeRobots;
         } else if self.offer == Offer::FreeRobots {
             self.offer = Offer::Undecided;
         }
+        self.began = cx.now();
+        self.generation = cx.generation;
+        self.was_restricted = cx.is_restricted();
+        round.kept = self.kept_steps(&mut cx.core, &cx.progress, &cx.closures, missions, &lineup);
+        let mut orders = cx.core.is_project().then(|| orders(cx, missions, &lineup, &self.newcomers));
+        if let (Some(orders), Some(Ahead { lineup: searched, steps: Some(steps), .. })) =
+            (&mut orders, self.ahead.take())
+        {
+            round.kept = Self::renumbered(steps, &searched, &lineup, |_| true);
+            orders.is_searched = true;
+        }
+        cx.epochs.spend(&cx.core);
+        cx.core.plan_round(round, orders);
+        cx.progress.lineup = lineup;
+    }
+
+    /// The round for these missions, without kept steps.
+    fn round_for(&self, cx: &Context, missions: &Missions, keys: &[Key]) -> (Lineup, Round) {
+        let (lineup, task, reached) = Lineup::of(keys.iter().filter_map(|key| missions.get(*key)));
+        let mut excluded = BTreeSet::new();
+        for &agent in &cx.robots.leaving {
+            let others = keys.iter().filter(|key| !cx.progress.serves(agent, **key));
+            excluded
+                .extend(others.flat_map(|key| lineup.subgoals(*key)).map(|subgoal| (subgoal, agent.index())));
+        }
         let failing = cx.unavailable.in_force().filter_map(|outage| match outage {
             Outage::Failing(step) => Some(step.ban()),
             _ => None,
         });
-        let avoided = failing.collect();
         let limit = cx.core.durations().planning_ms;
-        let time_limit_ms = if running.len() > 1 { limit.min(SHARED_PLANNING_MS) } else { limit };
-        self.began = cx.now();
-        self.generation = cx.generation;
-        self.was_restricted = cx.is_restricted();
-        let kept = self.kept_steps(&mut cx.core, &cx.progress, &cx.closures, missions, &lineup);
-        let is_new_task = lineup != cx.progress.lineup;
-        cx.epochs.spend(&cx.core);
-        let restore = restore_for(&cx.core, missions, &running);
-        cx.core.plan_round(Round {
+        let is_shared = keys.len() > 1 && !cx.core.is_project();
+        let round = Round {
             task,
-            is_new_task,
+            is_new_task: lineup != cx.progress.lineup,
             reached,
-            kept,
+            kept: Vec::new(),
             excluded,
-            avoided,
-            restore,
-            time_limit_ms,
-            is_improved: plans_together(missions),
-        });
-        cx.progress.lineup = lineup;
+            avoided: failing.collect(),
+            restore: restore_for(&cx.core, missions, keys),
+            time_limit_ms: if is_shared { limit.min(SHARED_PLANNING_MS) } else { limit },
+        };
+        (lineup, round)
+    }
+
+    /// The steps that serve a sub-goal of the new lineup whose mission `keeps` them, in the numbers of that lineup.
+    fn renumbered(
+        mut steps: Vec<KeptStep>,
+        old: &Lineup,
+        new: &Lineup,
+        keeps: impl Fn(Key) -> bool,
+    ) -> Vec<KeptStep> {
+        let positions = BTreeMap::from_iter(new.iter().zip(0..));
+        for step in &mut steps {
+            let owners = step.subgoals.iter().filter_map(|&subgoal| old.owner(subgoal));
+            step.subgoals =
+                owners.filter(|(key, _)| keeps(*key)).filter_map(|it| positions.get(&it).copied()).collect();
+        }
+        steps.retain(|step| !step.subgoals.is_empty());
+        steps
     }
 
     /// What is left of the last plan, then the plans that were made beside it, in the sub-goals of the new lineup.
@@ -316,13 +362,8 @@ impl Rounds {
             kept.clear();
         }
         // A mission that was queued again before it began is auctioned anew.
-        let keeps =
-            |(key, _): &(Key, usize)| !self.newcomers.contains(key) || missions.is(*key, Mission::has_begun);
-        for step in &mut kept {
-            let owners = step.subgoals.iter().filter_map(|&subgoal| progress.lineup.owner(subgoal));
-            step.subgoals = owners.filter(keeps).filter_map(|owner| lineup.position(owner)).collect();
-        }
-        kept.retain(|step| !step.subgoals.is_empty());
+        let keeps = |key: Key| !self.newcomers.contains(&key) || missions.is(key, Mission::has_begun);
+        let mut kept = Self::renumbered(kept, &progress.lineup, lineup, keeps);
         for (key, prepared) in std::mem::take(&mut self.prepared) {
             let first_job = kept.iter().map(|step| step.job + 1).max().unwrap_or(0);
             for mut step in core.steps_to_keep(&prepared.plan) {
@@ -346,9 +387,11 @@ impl Rounds {
     pub(crate) fn enforce_budget(&mut self, cx: &mut Context, missions: &mut Missions) {
         let overruns =
             missions.open().filter(|it| it.is_running()).map(|it| it.history.retry.overruns()).max();
-        // Missions that are planned together would take longer one by one.
-        let least_us =
-            if plans_together(missions) { 1_000 * SHARED_PLANNING_MS } else { BUDGET_FACTOR * self.took_us };
+        // The missions of a project would take longer one by one.
+        if cx.core.is_project() {
+            return;
+        }
+        let least_us = BUDGET_FACTOR * self.took_us;
         if cx.now() < self.began.after_us(overruns.unwrap_or_default().budget_us(least_us)) {
             return;
         }
@@ -374,7 +417,6 @@ impl Rounds {
         {
             // It has a plan by itself, so the trouble lies in the combination.
             Some((key, true)) if !others.is_empty() => try_later(cx, missions, key, others, why),
-            Some((key, _)) if leave_rounds(missions, key) => {}
             Some((key, _)) => {
                 missions.edit(key, |mission| mission.history.retry.note_overrun());
                 request_plan(&cx.core, missions, key);
@@ -405,15 +447,23 @@ impl Rounds {
         };
         let steps = steps_of(core, vocabulary, progress, missions, plan);
         book_round(core, missions, &steps);
-        progress.begin_round(epoch, steps);
+        let began = if core.view().status().has_executors { core.site_time() } else { core.plan_start() };
+        progress.begin_round(epoch, steps, began);
+        if core.is_project() && core.running_plan().is_some() {
+            self.follow_choice(core, &progress.lineup, missions);
+        }
         // A plan that was restored from the journal had no round in this process.
         self.took_us = if self.began == Tick(0) { 0 } else { core.now().since_us(self.began) };
         self.offer = Offer::Undecided;
         self.is_new_plan = true;
         self.standstill = Standstill::default();
         self.admitted_at = None;
-        epochs
-            .protect(core.now().after_us(self.took_us.clamp(SHORTEST_PROTECTION_US, LONGEST_PROTECTION_US)));
+        // A logical clock stands still while the team plans.
+        if !core.has_common_clock() {
+            epochs.protect(
+                core.now().after_us(self.took_us.clamp(SHORTEST_PROTECTION_US, LONGEST_PROTECTION_US)),
+            );
+        }
         for key in std::mem::take(&mut self.newcomers) {
             if missions.is(key, |it| it.history.retry.has_planning_setbacks()) {
                 missions.edit(key, |mission| {
@@ -440,7 +490,7 @@ impl Rounds {
     }
 
     /// Asks for the next round if the running plan may be a detour, or other missions can be admitted.
-    pub(crate) fn reconsider(&mut self, cx: &mut Context, missions: &mut Missions) {
+    pub(crate) fn reconsider(&mut self, cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
         if cx.epochs.allows(&cx.core, Cause::HungStep) && self.standstill.give_way(cx, missions) {
             cx.epochs.request(&mut cx.core, Cause::HungStep);
             return;
@@ -452,12 +502,17 @@ impl Rounds {
         if self.openings != cx.closures.openings() {
             cx.epochs.request(&mut cx.core, Cause::NewWay);
         }
-        release_waiting(cx, missions).carry_out(&mut cx.core, &mut cx.epochs);
+        if !cx.core.is_project() {
+            release_waiting(cx, missions).carry_out(&mut cx.core, &mut cx.epochs);
+        }
         let free_robots = room(cx, missions).free_robots;
         if self.admitted_at != Some((missions.revision(), free_robots)) {
-            let has_applicants = !admission(cx, missions).admitted.is_empty()
-                || waiting_chore(&cx.progress, missions).is_some();
-            cx.epochs.set_applicants(has_applicants);
+            let has_work =
+                !admission(cx, missions).admitted.is_empty() || has_new_chances(&cx.core, missions);
+            let has_chore = self.ahead.is_none() && waiting_chore(&cx.progress, missions).is_some();
+            let is_ahead = has_work && searches_ahead(&cx.core) && cx.core.activity() == Activity::Executing;
+            let is_searching = is_ahead && self.search_ahead(cx, missions, outbox);
+            cx.epochs.set_applicants(!is_searching && (has_work || has_chore));
             self.admitted_at = Some((missions.revision(), free_robots));
         }
     }
@@ -494,7 +549,14 @@ impl Rounds {
                 refused,
             );
         }
+        // A plan that has done all that it could has left out the rest.
+        let is_over =
+            cx.core.is_project() && end.outcome.is_some() && cx.progress.epoch().next() == cx.core.epoch();
+        if is_over {
+            self.block_left_out(cx, missions, true);
+        }
         match end.outcome {
+            Some(_) if is_over && running(missions).is_empty() => cx.core.forget_replans(),
             // The goal holds, but a step in doubt may have undone it.
             Some((OutcomeKind::Success, _)) => {
                 if let Some(doubt) = cx.core.doubt(|_| true) {
@@ -531,7 +593,6 @@ impl Rounds {
     fn no_plan(&mut self, cx: &Context, missions: &mut Missions, kind: OutcomeKind, why: String) {
         let (suspects, others) = self.take_suspects(missions);
         match Vec::from_iter(suspects.iter().copied())[..] {
-            [key] if leave_rounds(missions, key) => {}
             [key] if others.is_empty() => {
                 let verdict = Verdict {
                     generation: self.generation,
@@ -548,18 +609,6 @@ impl Rounds {
             }
         }
     }
-}
-
-/// Gives a mission back to the dispatcher that was to be planned together with others, and is to blame for a round without
-/// a plan. The dispatcher has further planners, and can wait for robots to recharge. Says whether it was such a one.
-fn leave_rounds(missions: &mut Missions, key: Key) -> bool {
-    let is_together = missions.is(key, |mission| mission.escalation.approach == Approach::Together);
-    if is_together {
-        missions.note(key, |mission| mission.history.retry.note_failure_together());
-        missions.set_approach(key, Approach::Bids);
-        missions.apply(key, Event::Suspected(None));
-    }
-    is_together
 }
 
 /// Has a mission checked by itself, and then planned again once the missions `behind` which it waits have ended.

@@ -84,16 +84,18 @@ pub(super) fn judge_deadlines(
     let is_due =
         |it: &Mission| it.status.submission.deadline_ms.is_some() && (is_new_plan || !it.has_begun());
     let cause = if is_new_plan { Cause::Round } else { Cause::Admission };
-    for key in missions.keys(|mission| mission.is_running() && is_due(mission)) {
+    let is_judged = is_new_plan || !cx.core.is_project();
+    for key in missions.keys(|mission| is_judged && mission.is_running() && is_due(mission)) {
         let Some(mission) = missions.get(key) else { continue };
-        let age = mission.age_ms(cx.now());
+        let age = cx.age_ms(mission);
         let left = unit_ms * cx.progress.time_left(key);
         let is_at_risk = mission.lateness(age + MARGIN * left).is_some();
         let is_in_the_way = |other: &Mission| {
             let same_priority = other.status.submission.priority == mission.status.submission.priority;
             other.key != key && other.is_running() && same_priority && !other.ageing.is_pressed
         };
-        let may_preempt = !mission.ageing.is_pressed && cx.epochs.allows(&cx.core, cause);
+        let may_preempt =
+            !cx.core.is_project() && !mission.ageing.is_pressed && cx.epochs.allows(&cx.core, cause);
         if is_at_risk && may_preempt && missions.submitted().any(is_in_the_way) {
             missions.apply(key, Event::Waits(None));
             missions.edit(key, |mission| mission.ageing.is_pressed = true);

@@ -22,6 +22,7 @@ const PACKAGE: &[(&str, &str)] = package![
     "_fingerprint.py",
     "_frames.py",
     "_http.py",
+    "_jobs.py",
     "_ledger.py",
     "_progress.py",
     "_relay.py",

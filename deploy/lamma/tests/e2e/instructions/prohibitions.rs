@@ -189,7 +189,7 @@ fn a_rule_about_work_at_a_place_or_about_a_pair_lets_one_robot_in() {
     let folder = site("narrow-rules", &format!("{CLINIC}pia = {{ kind = \"cart\", at = \"store\" }}"));
     let team = Team::up(&folder, &["--world", "w"]);
     let forbids = |text: &str| team.ok(&["rule", "add", text])["forbids"].take();
-    assert_eq!(forbids("Do not unload at the ward"), json!(["(put-down * * ward)"]));
+    assert_eq!(forbids("Do not unload at the ward"), json!(["(put-down * * ward)", "(set-down * * ward)"]));
     assert_eq!(forbids("Do not load in the ward"), json!(["(pick-up * * ward)"]));
     forbids("otto and pia must never both be in the ward");
     assert!(team.refused(&["rule", "add", "Do not park in the ward"]).contains("passing through"));

@@ -26,7 +26,9 @@ function attention(run) {
   const waiting = run.missions.rows.filter(({ state }) => state === 'blocked' || state === 'needs_clarification');
   const stuck = [...waiting, ...recent.filter(({ state }) => state === 'failed')].map(({ id, state, reason }) =>
     ({ cause: state === 'needs_clarification' ? 'question' : state, text: `mission ${id}: ${reason ?? spaced(state)}` }));
-  const items = [...grouped([...lasting, ...lost]), ...stuck].sort(byUrgency).map(({ cause, text }) =>
+  const isRecent = job => job.state === 'open' || recent.some(({ id }) => id === job.mission);
+  const late = run.jobs.filter(job => run.missions.total > 0 && isLate(job) && isRecent(job)).map(job => ({ cause: 'late', text: job.reason }));
+  const items = [...grouped([...lasting, ...lost]), ...stuck, ...late].sort(byUrgency).map(({ cause, text }) =>
     h('li', { class: toneOf(cause), title: text }, h('p', {}, h('strong', {}, spaced(cause)), ' ', own(text))));
   // A live page keeps the section, so that the map keeps its size.
   if (!items.length && !run.live) return null;

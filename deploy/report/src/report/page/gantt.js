@@ -53,7 +53,8 @@ class Timeline {
     this.deadlines = run.deadlines.filter(job => job.deadline <= 1.5 * work);
     // The literals that are the jobs' deadlines are shown as those.
     const due = new Set(run.deadlines.map(job => job.deadline));
-    const others = run.literals.filter(literal => literal.holds || !due.has(literal.time));
+    // A standing team's windows change with its rows, and the table of jobs has them.
+    const others = run.literals.filter(literal => (literal.holds || !due.has(literal.time)) && !(run.missions.total && run.deadlines.length));
     this.literals = others.filter(literal => literal.time <= 1.5 * work);
     this.end = [...this.literals, ...run.arrivals, ...this.deadlines.map(job => ({ time: job.deadline }))].reduce((end, { time }) => Math.max(end, time), work);
     if (!this.chosen) this.panel.textContent = run.steps.length ? '' : 'This is the plan. No steps were executed.';

@@ -12,7 +12,7 @@ function undoneJobs(run) {
     undone.length > UNDONE_IN_VIEW && onDemand(plural(undone.length - UNDONE_IN_VIEW, 'more job'), () => items(undone.slice(UNDONE_IN_VIEW))));
 }
 
-const jobState = ({ state }) => h('strong', { class: `state ${{ done: 'good', missed: 'bad' }[state] ?? 'ask'}` }, state);
+const jobState = ({ state }) => h('strong', { class: `state ${{ done: 'good', missed: 'bad', open: '' }[state] ?? 'ask'}` }, state);
 
 function jobTable(run) {
   if (!run.jobs.length) return null;
@@ -22,6 +22,8 @@ function jobTable(run) {
     run.jobs.some(job => job.place) && ['Place', job => job.place && own(job.place)], ['Robots', job => list(job.robots)],
     run.jobs.some(job => job.arrived > 0) && ['Arrived', job => at(job.arrived)],
     ['Start', job => at(job.start)], ['End', job => at(job.end)],
+    run.jobs.some(job => job.expected_end !== null) && ['Expected end', job => at(job.expected_end)],
+    run.jobs.some(job => job.due !== null) && ['Due', job => at(job.due)],
     run.deadlines.length > 0 && ['Deadline', job => job.deadline === null ? '' : `${at(job.deadline)}, ${deadlineState(job)}`],
     run.jobs.some(job => job.reward !== null) && ['Reward', job => job.reward === null ? '' : number(job.reward)],
     run.jobs.some(job => job.reason) && ['Reason', job => job.reason && own(job.reason)],
@@ -32,8 +34,10 @@ function jobTable(run) {
     rest.length > 0 && onDemand(plural(rest.length, 'more job'), () => some('More jobs', rest)));
 }
 
+const isLate = job => job.due !== null && job.reason !== null && (job.end ?? job.expected_end) > job.due;
+
 /** A job cannot be done after its deadline. */
-const deadlineState = job => job.state === 'done' ? 'met' : 'missed';
+const deadlineState = job => ({ done: 'met', open: 'open' })[job.state] ?? 'missed';
 
 const deadlineText = (run, job) => `${job.name}: due ${run.duration(job.deadline)}, `
   + (job.state !== 'done' ? job.state : job.end === null ? 'done' : `done ${run.duration(job.end)}`);

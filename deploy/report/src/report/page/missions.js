@@ -32,6 +32,7 @@ function service(run) {
     ['Throughput', 'Missions completed per hour.', `${number(Math.round(metrics.throughput_per_hour * 10) / 10)} / h`],
     ['Done', 'Missions completed in this period.', String(metrics.done)],
     ['Failed', 'Missions that failed in this period.', String(metrics.failed)],
+    ...metrics.late > 0 ? [['Late', 'Missions completed after their deadline in this period.', String(metrics.late)]] : [],
     ...times('Waiting', 'Time from submission to the first step.', metrics.waiting_ms) || [],
     ...times('Service', 'Time from submission to completion.', metrics.service_ms) || []];
   const colour = i => `--c:var(--r${i % COLOURS})`;

@@ -76,7 +76,10 @@ function summaryAt(run, states, time) {
   const words = states.map(({ state, restrictions }) => restrictions ? spaced(restrictions[0].cause) : state).filter(word => word !== 'removed');
   const count = state => words.filter(word => word === state).length;
   const robots = unique(['working', 'driving', 'waiting', 'idle', 'failed', 'silent', 'lost', ...words]).filter(count).map(state => `${count(state)} ${state}`);
-  const [what, all] = run.has_job_times ? ['jobs', run.jobs] : ['goals', run.goals];
-  const open = all.filter(one => run.has_job_times ? one.arrived !== null && within(time, [one.arrived, one.end]) : isOpen(one, time));
+  // A standing team's table shows the present.
+  const isPresent = run.missions.total > 0 && run.jobs.length > 0 && time >= run.length;
+  const [what, all] = run.has_job_times || isPresent ? ['jobs', run.jobs] : ['goals', run.goals];
+  const open = all.filter(one => isPresent ? one.state === 'open'
+    : run.has_job_times ? one.arrived !== null && within(time, [one.arrived, one.end]) : isOpen(one, time));
   return `Robots: ${robots.join(', ')}.${all.length ? ` Open ${what}: ${open.length} of ${all.length}.` : ''}`;
 }

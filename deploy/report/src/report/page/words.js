@@ -24,7 +24,8 @@ function spoken(sentence, subtasks) {
 
 function meaning(run) {
   const { subtasks, assumptions = [], bans = [] } = run.understood;
-  if (!subtasks.length) return null;
+  // A standing team lists what it has understood with each mission.
+  if (!subtasks.length || run.resume) return null;
   const mark = index => `--c:var(--r${index % COLOURS})`;
   const sentence = run.task.instruction && h('p', { class: 'sentence', dir: 'auto' },
     spoken(run.task.instruction, subtasks).map(({ word, of }) => !of.length ? word

@@ -5,6 +5,8 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+use lamma_site::KEPT_SITE_FILE;
+
 use crate::run::task::TaskCell;
 use crate::run::user_world::Location;
 use crate::run::world::PddlFiles;
@@ -14,7 +16,7 @@ pub(crate) const FOLDER: &str = "stored-world";
 /// The contents of a world's files, by their paths within a copy.
 pub(crate) type Contents = BTreeMap<PathBuf, Vec<u8>>;
 
-fn folder_of(files: &PddlFiles) -> Option<&Path> {
+pub(crate) fn folder_of(files: &PddlFiles) -> Option<&Path> {
     match files.world.as_ref().map(|world| &world.location) {
         Some(Location::Folder(folder)) => Some(folder),
         Some(Location::Task(..)) | None => None,
@@ -58,7 +60,10 @@ pub(crate) fn read(files: &PddlFiles) -> io::Result<Contents> {
             let is_domain =
                 |path: &PathBuf| path.extension().is_some_and(|end| end.eq_ignore_ascii_case("pddl"));
             paths.extend(entries(&path)?.into_iter().filter(|path| is_domain(path) && path.is_file()));
-        } else if ["domain.pddl", "problem.pddl", "world.toml"].iter().any(|name| is_named(&path, name)) {
+        } else if ["domain.pddl", "problem.pddl", "world.toml", KEPT_SITE_FILE]
+            .iter()
+            .any(|name| is_named(&path, name))
+        {
             paths.push(path);
         }
     }

@@ -1,0 +1,23 @@
+//! Changes the timed literals of a task that is under way.
+
+use std::collections::BTreeMap;
+
+use crate::parse_ground_atom;
+use crate::timing::{TimedLiteral, Timing};
+
+impl Timing {
+    /// The same, in which these changes replace the timed literals of their facts.
+    #[must_use]
+    pub fn with_windows<'a>(&self, windows: impl Iterator<Item = (&'a str, Vec<(f64, bool)>)>) -> Timing {
+        let windows = BTreeMap::from_iter(
+            windows.filter_map(|(fact, changes)| Some((parse_ground_atom(fact).ok()?, changes))),
+        );
+        let mut timing = self.clone();
+        timing.literals.retain(|literal| !windows.contains_key(&literal.atom));
+        for (atom, changes) in windows {
+            let literal = |(time, holds)| TimedLiteral { time, atom: atom.clone(), holds };
+            timing.literals.extend(changes.into_iter().map(literal));
+        }
+        timing
+    }
+}
