@@ -166,6 +166,17 @@ BENCHMARKS = {
         f"{RECORDS}/run_costs.py",
         times=("CPU, s",),
     ),
+    "same-site": Benchmark(
+        "such a site served by a standing team, beside `solve` and `run`",
+        f"{RECORDS}/same_site.py",
+        states_arguments=True,
+        keys=2,
+        lower=("end", "service"),
+        higher=("jobs done", "deadlines met"),
+        times=("CPU, s",),
+        tolerance=VARYING,
+    ),
+    "shifts": Benchmark("5,000 jobs in 50 shifts, with changed rows and kills, beside a ledger", f"{RECORDS}/shifts.py"),
     "records-encodings": Benchmark(
         "five of these sites in other PDDL encodings, beside the generated worlds",
         f"{RECORDS}/other_encodings.py",
