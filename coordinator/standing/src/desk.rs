@@ -31,10 +31,9 @@ impl Standing {
 }
 
 impl Desk<'_> {
-    /// The time on the team's clock.
+    /// The time on the team's clock. With executors that is the wall clock, which quick steps do not put forward.
     pub fn now(&self) -> Time {
-        let core = &self.team.cx.core;
-        Time::from_units(if core.is_project() { core.logical_time() } else { core.site_time() })
+        Time::from_units(self.team.cx.core.site_time())
     }
 
     /// Whether that clock is a logical one, which may run on far before an amendment arrives.

@@ -51,6 +51,9 @@ class Soak:
 
     def hand_in(self, rows: Table, robots: Table | None = None) -> None:
         for name, row in with_implied_jobs({"jobs": rows, "work": self.given["work"]}).items():
+            # The jobs before a changed one keep their own rows.
+            if name not in rows and self.ledger.rows[name]:
+                continue
             times = {key: time.time() + row[key] * UNIT_S for key in ("earliest", "deadline") if key in row}
             # A deadline counts from the moment at which the team takes the request.
             times |= {"deadline": times["deadline"] + 1} if "deadline" in times else {}

@@ -81,7 +81,7 @@ pub(crate) fn end_lapsed_jobs(cx: &Context, missions: &mut Missions) -> Commands
     for key in missions.unusual_keys(is_blocked) {
         let Some(mission) = missions.get(key) else { continue };
         let deadline = book.jobs.get(mission.id()).and_then(|job| job.deadline);
-        if deadline.is_some_and(|deadline| deadline.units() < cx.core.logical_time()) {
+        if deadline.is_some_and(|deadline| deadline.units() < cx.core.site_time()) {
             let why = Reason::Stored(mission.status.reason.clone().unwrap_or_default());
             commands.append(withdraw(&cx.core, &cx.progress, missions, key, Some(why)));
         }
