@@ -50,9 +50,10 @@ class Soak:
         return rows
 
     def hand_in(self, rows: Table, robots: Table | None = None) -> None:
+        things = {name.split()[1] for name in rows}
         for name, row in with_implied_jobs({"jobs": rows, "work": self.given["work"]}).items():
-            # The jobs before a changed one keep their own rows.
-            if name not in rows and self.ledger.rows[name]:
+            # The jobs on other objects that come before a changed one keep their own rows.
+            if name.split()[1] not in things:
                 continue
             times = {key: time.time() + row[key] * UNIT_S for key in ("earliest", "deadline") if key in row}
             # A deadline counts from the moment at which the team takes the request.
