@@ -31,7 +31,7 @@ impl Standing {
 }
 
 impl Desk<'_> {
-    /// The time on the team's clock. With executors that is the wall clock, which quick steps do not put forward.
+    /// The time on the team's clock. With executors that is the wall clock.
     pub fn now(&self) -> Time {
         Time::from_units(self.team.cx.core.site_time())
     }

@@ -391,6 +391,7 @@ impl Standing {
             _ => {}
         }
         let Standing { cx, missions, outbox, .. } = self;
+        // The round may have blocked further jobs.
         let lapsed = booked::end_lapsed_jobs(cx, missions);
         endings::wind_up(cx, missions, lapsed).carry_out(&mut cx.core, &mut cx.epochs);
         if cx.core.activity() == Activity::Dispatching {

@@ -182,6 +182,12 @@ impl Progress {
         rest.first().zip(rest.last()).map_or(0.0, |(first, last)| last.end - first.start)
     }
 
+    /// The mean duration of the plan's steps.
+    pub(crate) fn mean_step(&self) -> f64 {
+        let steps = self.steps.iter().flatten();
+        steps.clone().map(|step| step.end - step.start).sum::<f64>() / steps.count().max(1) as f64
+    }
+
     /// The logical time until the mission's last step ends.
     pub(crate) fn time_left(&self, key: Key) -> f64 {
         let rests = || self.members().filter(|agent| self.serves(*agent, key)).map(|agent| self.rest(agent));

@@ -166,6 +166,15 @@ class WithExecutors(OnSite):
         page = lamma("report", team.run_dir, "--out=report.html")
         self.assertIn('"4 of 4 jobs"', Path("report.html").read_text(), page.stderr)
 
+    def test_the_time_that_a_quick_step_has_gained_is_used(self):
+        executor, release = Executor(), threading.Event()
+        executor.action("wash")(lambda step, *_: release.wait())
+        team = self.start(self.serve(executor), robots={"ox": SITE["robots"]["ox"]}, work={"wash": {"takes": 3000}}, jobs={})
+        team.submit_jobs({"wash first": {"at": "store"}, "wash second": {"at": "store", "earliest": 600}})
+        eventually(lambda: max(job.expected_end or 0 for job in team.jobs()) > 6000)
+        release.set()
+        eventually(lambda: 3600 < max(job.expected_end or 0 for job in team.jobs()) < 4000)
+
     def test_an_instruction_on_the_solar_example(self):
         executor = Executor()
         for action in "fly", "drive", "recharge", "inspect", "wash":
@@ -201,6 +210,9 @@ class Crews(OnSite):
         (job,) = team.jobs()
         self.assertEqual(job.state, "open")
         self.assertIsNotNone(job.expected_end)
+        partner = steps["ox"].crew[1]
+        team.leave(partner)
+        self.assertEqual([robot.state for robot in team.status().robots if robot.name == partner], ["leaving"])
         release.set()
         self.assertEqual(sorted(self.finish(team)["raise beam1"].robots), ["ox", "yak"])
 

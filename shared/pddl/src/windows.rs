@@ -1,9 +1,9 @@
 //! Changes the timed literals of a task that is under way.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::parse_ground_atom;
 use crate::timing::{TimedLiteral, Timing};
+use crate::{Relations, parse_ground_atom};
 
 impl Timing {
     /// The same, in which these changes replace the timed literals of their facts.
@@ -19,5 +19,14 @@ impl Timing {
             timing.literals.extend(changes.into_iter().map(literal));
         }
         timing
+    }
+}
+
+impl Relations {
+    /// The same, in which these facts replace all others. They are also all there are of the `further` subjects.
+    #[must_use]
+    pub fn with_order(&self, facts: &BTreeSet<String>, further: &BTreeSet<String>) -> Relations {
+        let facts = facts.iter().filter_map(|text| parse_ground_atom(text).ok());
+        self.restated(facts.map(|fact| (fact.predicate, fact.args)), further)
     }
 }

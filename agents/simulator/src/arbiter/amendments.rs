@@ -72,9 +72,7 @@ impl Arbiter {
         if book.serial == 0 {
             return Ok(());
         }
-        let order = book.order.iter().filter_map(|text| lamma_pddl::parse_ground_atom(text).ok());
-        self.domain.relations =
-            declared.domain.relations.restated(order.map(|fact| (fact.predicate, fact.args)), &book.objects);
+        self.domain.relations = declared.domain.relations.with_order(&book.order, &book.objects);
         self.observable = Observable::of(&self.domain);
         self.timed.set_literals(declared.timing.with_windows(book.literals()).literals);
         self.start.changing.extend(self.timed.literals().iter().map(|it| it.atom.predicate.clone()));

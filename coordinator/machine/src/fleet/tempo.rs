@@ -93,6 +93,15 @@ pub struct Usual {
     pub unit_us: f64,
 }
 
+/// How much sooner than the world declares a robot's steps have ended, in sum.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Gain {
+    /// In logical time. It is negative for a slow robot.
+    pub units: f64,
+    /// When the last of them ended.
+    pub at: Tick,
+}
+
 #[derive(Debug, Default)]
 pub struct Tempo {
     /// The wall times of the team's latest steps, the newest first.
@@ -111,6 +120,8 @@ pub struct Tempo {
     ratios: BTreeMap<AgentId, VecDeque<f64>>,
     /// The attempts that were overdue before this process started, each with since when.
     pub overdue_before: BTreeMap<String, Tick>,
+    /// By robot, if there is a `declared_rate`.
+    pub gains: BTreeMap<AgentId, Gain>,
     /// A robot has become slower.
     pub has_news: bool,
 }
@@ -133,6 +144,10 @@ impl Tempo {
         ended.retain(|(attempt, _)| !self.overdue_before.contains_key(&attempt.id));
         for (attempt, took_us) in &ended {
             self.ended(attempt, *took_us);
+            if let Some(rate) = self.declared_rate {
+                let gain = self.gains.entry(attempt.agent).or_default();
+                *gain = Gain { units: gain.units + attempt.duration - took_us / rate, at: now };
+            }
         }
         if !ended.is_empty() {
             self.usual_rate = median(self.rates.values().flatten().copied().collect());

@@ -47,9 +47,7 @@ impl Coordinator {
                 None => rewards.remove(&goal),
             };
         }
-        let order = book.order.iter().filter_map(|text| lamma_pddl::parse_ground_atom(text).ok());
-        let relations =
-            files.relations.restated(order.map(|fact| (fact.predicate, fact.args)), &book.objects);
+        let relations = files.relations.with_order(&book.order, &book.objects);
         self.constraints = Arc::new(TaskConstraints::of_rewards(rewards));
         if let Some(Some(timed)) = self.timed.get_mut() {
             timed.set_literals(timing.literals.clone());

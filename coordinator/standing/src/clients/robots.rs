@@ -40,6 +40,9 @@ pub(super) fn robot_statuses(cx: &Context, missions: &Missions, agents: &[AgentI
     for attempt in cx.core.view().status().attempts.iter().rev() {
         parts.entry(attempt.agent).and_modify(|own| own.attempt = Some(attempt));
     }
+    for agent in cx.core.view().status().shares.iter().map(|share| share.attempt.agent) {
+        parts.entry(agent).and_modify(|own| own.attempt = cx.core.attempt_of(agent));
+    }
     let held_up = held_up_missions(missions);
     agents.iter().map(|agent| robot_status(cx, missions, *agent, &parts[agent], &held_up)).collect()
 }

@@ -94,7 +94,7 @@ pub(super) fn note_ends(core: &ServiceView, mission: &mut Mission) {
     }
 }
 
-/// The rows of a mission as they stand. `outcome` is the reason with which it ends, if it does so now.
+/// The rows of a mission as they stand. If it ends now, `ending` has the reason, unless it has succeeded.
 pub(crate) fn rows_of(core: &ServiceView, mission: &Mission, ending: Option<Option<&str>>) -> Vec<JobResult> {
     let is_blocked = matches!(mission.phase(), Phase::Blocked { .. });
     let goals = Vec::from_iter(mission.jobs.0.iter().map(|row| &row.goal));

@@ -10,7 +10,9 @@ use lamma_planning::jobs::{Jobs, Scene};
 use lamma_planning::mission::result::JobResult;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::team_plan::ground_act;
+use lamma_protocol::AgentId;
 use lamma_protocol::message::{Act, Book};
+use lamma_protocol::status::{Attempt, ShareStage};
 
 use super::{Activity, ServiceView};
 
@@ -77,6 +79,14 @@ impl ServiceView {
     /// Says how late a job has ended, or is expected to.
     pub fn lateness_of(&self, job: &JobResult) -> Option<String> {
         self.core.lateness_of(job)
+    }
+
+    /// The open attempt that occupies a robot: its own first one, or that of a crew in which its share has not ended.
+    pub fn attempt_of(&self, agent: AgentId) -> Option<&Attempt> {
+        let status = self.view().status();
+        let share =
+            status.shares.iter().find(|it| it.attempt.agent == agent && it.stage != ShareStage::Ended);
+        status.attempts.iter().find(|it| it.agent == agent || share.is_some_and(|share| share.of == it.id))
     }
 
     /// The robots that take part in a step.

@@ -7,6 +7,7 @@
 
 mod ahead;
 mod applicants;
+mod lead;
 mod lookahead;
 mod project;
 mod standstill;
@@ -42,6 +43,7 @@ use crate::unavailable::{Closures, Unavailable};
 use crate::vocabulary::Vocabulary;
 use ahead::{Ahead, searches_ahead};
 use applicants::{admission, room, waiting_chore};
+use lead::Lead;
 use lookahead::{release_waiting, takers};
 use project::{offer_left_out, orders};
 use standstill::Standstill;
@@ -85,6 +87,7 @@ pub(crate) struct Rounds {
     /// The search beside the running plan, and how many there have been.
     ahead: Option<Ahead>,
     searches: u64,
+    lead: Lead,
 }
 
 /// To whom the newcomers are offered.
@@ -288,6 +291,7 @@ impl Rounds {
             self.offer = Offer::Undecided;
         }
         self.began = cx.now();
+        self.lead = Lead::of(&cx.core);
         self.generation = cx.generation;
         self.was_restricted = cx.is_restricted();
         round.kept = self.kept_steps(&mut cx.core, &cx.progress, &cx.closures, missions, &lineup);
@@ -506,9 +510,14 @@ impl Rounds {
             release_waiting(cx, missions).carry_out(&mut cx.core, &mut cx.epochs);
         }
         let free_robots = room(cx, missions).free_robots;
-        if self.admitted_at != Some((missions.revision(), free_robots)) {
-            let has_work =
-                !admission(cx, missions).admitted.is_empty() || has_new_chances(&cx.core, missions);
+        let has_lead = searches_ahead(&cx.core) && self.lead.is_unused(&cx.core, &cx.progress);
+        if has_lead {
+            self.lead = Lead::of(&cx.core);
+        }
+        if has_lead || self.admitted_at != Some((missions.revision(), free_robots)) {
+            let has_work = has_lead
+                || !admission(cx, missions).admitted.is_empty()
+                || has_new_chances(&cx.core, missions);
             let has_chore = self.ahead.is_none() && waiting_chore(&cx.progress, missions).is_some();
             let is_ahead = has_work && searches_ahead(&cx.core) && cx.core.activity() == Activity::Executing;
             let is_searching = is_ahead && self.search_ahead(cx, missions, outbox);
