@@ -67,6 +67,22 @@ fn a_map_has_one_way_lanes_with_their_times() {
 }
 
 #[test]
+fn a_map_outlasts_a_new_job_but_no_change_of_its_lanes() {
+    let (recogniser, mut world) = (Recogniser::default(), load("map"));
+    let graph = |world: &lamma_world::World| {
+        analyse(world, |world| {
+            let windows = Windows::new(world.timing, world.state, 0.0, world.clock);
+            recogniser.structure_of(world, windows, &Objective::default()).unwrap().map.graphs[0].clone()
+        })
+    };
+    let first = graph(&world);
+    world.task.objects.push(lamma_pddl::ast::TypedName::new("tote3", "tote"));
+    assert!(std::sync::Arc::ptr_eq(&first, &graph(&world)));
+    world.task.init.retain(|element| element.to_string() != "(lane shelf dock)");
+    assert_eq!(graph(&world).edges.len(), first.edges.len() - 1);
+}
+
+#[test]
 fn a_travel_time_or_a_charge_without_a_value_is_named() {
     let missing = |world: &lamma_world::World| {
         let findings = analyse(world, |world| Structure::at_start(world).unwrap().findings(world));
