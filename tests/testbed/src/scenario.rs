@@ -280,7 +280,7 @@ impl Scenario {
             domain: Arc::new(project(&all)),
             objects: objects.clone(),
             relaxations: Vec::new(),
-            numbers: Vec::new(),
+            numbers: Default::default(),
             skill_facts: Default::default(),
             travel: None,
         });

@@ -54,9 +54,9 @@ impl FactTable {
         &self.state.facts
     }
 
-    /// What holds, with these numbers. The facts are copied only if they change while the result is kept.
-    pub fn share(&mut self, values: BTreeMap<GroundAtom, f64>) -> Arc<WorldState> {
-        Arc::make_mut(&mut self.state).values = values;
+    /// What holds, with the numbers as `edit` leaves them. The facts are copied only if they change while the result is kept.
+    pub fn share(&mut self, edit: impl FnOnce(&mut BTreeMap<GroundAtom, f64>)) -> Arc<WorldState> {
+        edit(&mut Arc::make_mut(&mut self.state).values);
         self.state.clone()
     }
 

@@ -4,13 +4,13 @@
 //! names the bits. The two arrive separately, so a frame is readable only with a table of the same *generation* (the
 //! version of the set of objects) and *numbering* (the assignment of bits).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::{Literal, WorldState};
-use lamma_planning::team::Team;
+use lamma_planning::team::{Numbers, Team};
 use lamma_protocol::codec::CodecError;
 use lamma_protocol::message::{ObjectChanges, Refusal, Step};
 use lamma_protocol::status::Attempt;
@@ -29,6 +29,12 @@ pub struct WorldView {
     words: Vec<u64>,
     /// Without the new facts and the edits of objects, which are read from `words` as far as they are needed.
     status: Status,
+    /// What the numbers of the last shared state were made of: the team's, and the terms that had changed.
+    shared: (Numbers, Vec<String>),
+}
+
+fn changed_numbers(status: &Status) -> impl Iterator<Item = (GroundAtom, f64)> {
+    status.numbers.iter().filter_map(|(term, value)| Some((parse_ground_atom(term).ok()?, *value)))
 }
 
 impl WorldView {
@@ -135,20 +141,25 @@ impl WorldView {
 
     /// Facts and numbers, once the vocabulary covers the frame. Numbers that never changed come from `team`.
     pub fn world_state(&self, team: &Team) -> Option<WorldState> {
-        Some(WorldState { facts: self.state()?, values: self.values(team) })
+        let mut state = team.state(self.state()?);
+        state.values.extend(changed_numbers(&self.status));
+        Some(state)
     }
 
-    /// Like `world_state`, but without a copy of the facts, for a reader that is done before the next frame.
+    /// Like `world_state`, but without a copy of the facts and numbers, for a reader that is done before the next frame.
     pub fn shared_state(&mut self, team: &Team) -> Option<Arc<WorldState>> {
-        let values = self.is_readable().then(|| self.values(team))?;
-        Some(self.table.share(values))
-    }
-
-    fn values(&self, team: &Team) -> BTreeMap<GroundAtom, f64> {
-        let mut values = team.state(BTreeSet::new()).values;
-        let changed = self.status.numbers.iter();
-        values.extend(changed.filter_map(|(term, value)| Some((parse_ground_atom(term).ok()?, *value))));
-        values
+        self.is_readable().then_some(())?;
+        let terms = self.status.numbers.iter().map(|(term, _)| term);
+        let is_alike = self.shared.0.is_copy_of(&team.numbers) && terms.clone().eq(&self.shared.1);
+        if !is_alike {
+            self.shared = (team.numbers.clone(), terms.cloned().collect());
+        }
+        Some(self.table.share(|values| {
+            if !is_alike {
+                values.clone_from(team.numbers.values());
+            }
+            values.extend(changed_numbers(&self.status));
+        }))
     }
 
     /// A counter that rises whenever a fact of this predicate becomes true or false.
@@ -257,6 +268,21 @@ mod tests {
         assert_eq!(view.differences_since(4), Some(vec![at("b", true)]));
         assert_eq!(view.differences_since(3), Some(vec![at("a", false), at("b", true)]));
         assert_eq!([view.differences_since(2), view.differences_since(6)], [None, None]);
+    }
+
+    #[test]
+    fn the_shared_state_follows_the_numbers_of_frames_and_of_the_team() {
+        let team_with = |value: f64| {
+            let values = [(GroundAtom::new("charge", ["a"]), value)].into();
+            Team::of_names([]).with_numbers(&WorldState { values, ..WorldState::default() })
+        };
+        let (mut view, first, second) = (WorldView::default(), team_with(9.0), team_with(7.0));
+        view.learn(vec!["(at a)".into()], 0, ObjectChanges::default());
+        see(&mut view, 1, &[]);
+        for (team, changed) in [(&first, Some(5.0)), (&first, Some(4.0)), (&first, None), (&second, None)] {
+            view.status.numbers = Vec::from_iter(changed.map(|value| ("(charge a)".into(), value)));
+            assert_eq!(view.shared_state(team).as_deref(), view.world_state(team).as_ref());
+        }
     }
 
     #[test]

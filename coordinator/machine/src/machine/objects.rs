@@ -118,9 +118,12 @@ impl Coordinator {
         };
         team.objects
             .extend(changes.added.iter().map(|object| TypedName::new(&object.name, &object.object_type)));
-        team.numbers.retain(|(Init::Fact(atom) | Init::Value(atom, _))| {
-            !atom.args.iter().any(|a| removed.contains(a))
-        });
+        if !removed.is_empty() {
+            let stays = |(Init::Fact(atom) | Init::Value(atom, _)): &&Init| {
+                !atom.args.iter().any(|arg| removed.contains(arg))
+            };
+            team.numbers = team.numbers.items().iter().filter(stays).cloned().collect();
+        }
         let without_actions = domain_with(&team, &[]);
         let vacant = |slot: usize| Member {
             name: Name::new(format!("lamma-vacant-{slot}")),

@@ -40,7 +40,7 @@ fn street(robots: &[&str]) -> (Team, BTreeSet<GroundAtom>) {
         objects: objects.chain(houses.iter().map(|h| TypedName::new(*h, "house"))).collect(),
         domain: domain.clone(),
         relaxations: Vec::new(),
-        numbers: Vec::new(),
+        numbers: Default::default(),
         skill_facts: Default::default(),
         travel: Some(Arc::new(travel)),
     };

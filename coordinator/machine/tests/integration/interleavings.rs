@@ -164,13 +164,14 @@ fn any_interleaving_of_traffic_in_a_corridor_reaches_the_goal() {
         team.members =
             ["a", "b", "c"].map(|name| Member { name: Name::new(name), domain: domain.clone() }).into();
         (team.domain, team.objects) = (domain, problem.objects);
-        let mut facts = BTreeSet::new();
+        let (mut facts, mut numbers) = (BTreeSet::new(), Vec::new());
         for item in problem.init {
             match item {
                 Init::Fact(fact) => facts.extend([fact]),
-                Init::Value(..) => team.numbers.extend((!cost.is_empty()).then_some(item)),
+                Init::Value(..) => numbers.extend((!cost.is_empty()).then_some(item)),
             }
         }
+        team.numbers = numbers.into_iter().collect();
         let planned =
             planned(team, facts, &MissionSpec::of_parts(&problem.goal, &Subjects::default())).unwrap();
         for plan in &planned.plans {

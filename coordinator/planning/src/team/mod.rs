@@ -10,9 +10,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, Domain, Effect, GroundAtom, Init, Signature, Term, TypedName};
+use lamma_pddl::ast::{Atom, Condition, Domain, Effect, GroundAtom, Signature, Term, TypedName};
 use lamma_planner::interpreter::{InterpretError, Interpreter};
 use lamma_planner::travel::Travel;
+
+pub use state::Numbers;
 
 /// A robot of the team.
 #[derive(Clone, Debug)]
@@ -58,7 +60,7 @@ pub struct Team {
     /// Obstacles that can be named when a goal is out of reach.
     pub relaxations: Vec<Relaxation>,
     /// The values of numeric functions at the start.
-    pub numbers: Vec<Init>,
+    pub numbers: Numbers,
     /// Facts by which the world itself says that a member has a skill, per action; none where the members'
     /// domains alone say so.
     pub skill_facts: BTreeMap<Name, Vec<GroundAtom>>,

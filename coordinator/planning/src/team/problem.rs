@@ -26,7 +26,7 @@ pub fn joint_problem(
             .iter()
             .chain(skills)
             .map(|f| Init::Fact(f.clone()))
-            .chain(team.numbers.iter().cloned())
+            .chain(team.numbers.items().iter().cloned())
             .collect(),
         goal: goal.clone(),
         metric: None,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Domain, Init};
+use lamma_pddl::ast::Domain;
 use lamma_pddl::multi_agent::TeamTask;
 
 use super::costs::without_costs;
@@ -31,7 +31,7 @@ impl Team {
             domain: domain.clone(),
             objects: Vec::new(),
             relaxations: Vec::new(),
-            numbers: Vec::new(),
+            numbers: Default::default(),
             skill_facts: Default::default(),
             travel: None,
         }
@@ -71,7 +71,7 @@ impl Team {
             members: names.iter().map(member).collect(),
             objects: task.objects.clone(),
             relaxations: Vec::new(),
-            numbers: task.init.iter().filter(|i| matches!(i, Init::Value(..))).cloned().collect(),
+            numbers: task.init.iter().cloned().collect(),
             skill_facts: Default::default(),
             travel: None,
             domain: Arc::new(domain),

@@ -59,10 +59,11 @@ pub struct TimedTask<'a> {
 impl<'a> TimedTask<'a> {
     pub fn new(team: &'a Team, timing: &Timing, start: &WorldState, now: f64) -> Result<Self, ScheduleError> {
         let timed = TimedInterpreter::new(&team.domain, &team.objects, timing)?;
+        let mut start = start.clone();
         // `(total-cost)` has a value even where the problem gives none.
-        let mut values = timed.interpreter().initial(&[])?.values;
-        values.extend(start.values.clone());
-        let start = WorldState { facts: start.facts.clone(), values };
+        for (function, value) in timed.interpreter().initial(&[])?.values {
+            start.values.entry(function).or_insert(value);
+        }
         let (temporal, channels) = (!timing.is_empty(), Channels::of(team));
         let members = team.members.iter().enumerate().map(|(at, member)| (&member.name, at)).collect();
         Ok(TimedTask {
