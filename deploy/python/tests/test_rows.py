@@ -45,6 +45,13 @@ class Rows(OnSite):
         self.assertGreaterEqual(jobs["paint panel9"].start, jobs["wash panel9"].end + 50)
         self.assertAlmostEqual(jobs["paint panel9"].end - jobs["paint panel9"].start, 20, 2)
 
+    def test_finished_jobs_are_listed_in_the_order_of_their_ends(self):
+        team = self.start()
+        team.submit_jobs({f"wash panel{n}": {"at": "row2", "earliest": 1000 - 100 * n} for n in range(2, 10)})
+        self.finish(team)
+        eventually(lambda: all(mission.state == "done" for mission in team.status().missions))
+        self.assertEqual([job.name for job in team.jobs()], [f"wash panel{n}" for n in range(9, 1, -1)])
+
     def test_a_table_that_is_sent_again_changes_nothing(self):
         team, rows = self.start(), {"wash panel9": {"at": "row2", "deadline": 500}}
         team.pause()

@@ -134,10 +134,14 @@ fn end_of_running_step(core: &ServiceView, row: &Row) -> Option<f64> {
     }
 }
 
-/// The jobs of the finished missions in the order of their ends, and then those of the open ones.
+/// The jobs of the finished missions in the order of their ends, then of those that did nothing, and then of the open ones.
 pub(crate) fn table(core: &ServiceView, progress: &Progress, missions: &Missions) -> Vec<JobResult> {
     let finished = missions.all().filter(|status| status.state.is_final());
-    finished.flat_map(|status| &status.jobs).cloned().chain(open_rows(core, progress, missions)).collect()
+    let mut finished = Vec::from_iter(finished.map(|status| &status.jobs[..]));
+    // A quick team learns of several ends at once, so the order in which its missions finish varies.
+    let end = |jobs: &[JobResult]| jobs.iter().filter_map(|job| job.end).reduce(f64::max).unwrap_or(f64::MAX);
+    finished.sort_by(|one, other| end(one).total_cmp(&end(other)));
+    [finished.concat(), open_rows(core, progress, missions)].concat()
 }
 
 pub(crate) fn open_rows(core: &ServiceView, progress: &Progress, missions: &Missions) -> Vec<JobResult> {
