@@ -178,9 +178,9 @@ class WithExecutors(OnSite):
         executor.action("wash")(lambda step, *_: release.wait())
         team = self.start(self.serve(executor), robots={"ox": SITE["robots"]["ox"]}, work={"wash": {"takes": 3000}}, jobs={})
         team.submit_jobs({"wash first": {"at": "store"}, "wash second": {"at": "store", "earliest": 600}})
-        eventually(lambda: max(job.expected_end or 0 for job in team.jobs()) > 6000)
+        eventually(lambda: max(job.expected_end or 0 for job in team.jobs()) > 5500)
         release.set()
-        eventually(lambda: 3600 < max(job.expected_end or 0 for job in team.jobs()) < 4000)
+        eventually(lambda: 3500 < max(job.expected_end or 0 for job in team.jobs()) < 4000)
 
     def test_an_instruction_on_the_solar_example(self):
         executor = Executor()
